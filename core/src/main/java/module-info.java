@@ -90,6 +90,7 @@ module io.tenure.core {
       io.tenure.cli,
       io.tenure.consul,
       io.tenure.etcd,
+      io.tenure.fencing,
       io.tenure.jdbc,
       io.tenure.kubernetes.backend,
       io.tenure.mongodb,
@@ -101,7 +102,8 @@ module io.tenure.core {
   exports io.tenure.internal.recipe.job to
       io.tenure.testkit.sim;
   exports io.tenure.internal.recipe.lock to
-      io.tenure.spring;
+      io.tenure.spring,
+      io.tenure.testkit;
   exports io.tenure.internal.wrapper to
       io.tenure.micrometer,
       io.tenure.testkit.sim;

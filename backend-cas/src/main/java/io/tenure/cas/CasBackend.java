@@ -85,6 +85,11 @@ public final class CasBackend implements Backend {
   }
 
   @Override
+  public boolean takesLargeBatches() {
+    return true;
+  }
+
+  @Override
   public Traits traits() {
     return settings.traits();
   }

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Creates, updates and removes the queue entries of one session. */
 final class Entries {
+  /** In {@link #enqueueIfFree}, each name takes three of the 128 conditions that etcd allows. */
+  static final int MAX_NAMES_IF_FREE = 128 / 3;
+
   private static final byte[] NOTHING = {};
 
   private final Requests requests;

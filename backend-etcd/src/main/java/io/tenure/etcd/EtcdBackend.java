@@ -189,6 +189,11 @@ public final class EtcdBackend implements Backend {
   }
 
   @Override
+  public boolean takesLargeBatches() {
+    return true;
+  }
+
+  @Override
   public Traits traits() {
     return TRAITS;
   }

@@ -169,7 +169,7 @@ final class EtcdSession implements StoreSession {
         () -> {
           Supplier<CompletableFuture<List<Enqueued>>> enqueue =
               () -> StoreSession.super.tryEnqueue(copy, grants).toCompletableFuture();
-          return SingleAttempts.areExclusive(copy)
+          return SingleAttempts.areExclusive(copy) && copy.size() <= Entries.MAX_NAMES_IF_FREE
               ? entries.enqueueIfFree(copy, grants, enqueue)
               : sharedAttempts.attempt(copy, grants, enqueue);
         });

@@ -123,6 +123,11 @@ public final class MongoBackend implements Backend {
   }
 
   @Override
+  public boolean takesLargeBatches() {
+    return true;
+  }
+
+  @Override
   public Traits traits() {
     return engine().traits();
   }

@@ -32,6 +32,11 @@ record UriBackend(
   }
 
   @Override
+  public boolean takesLargeBatches() {
+    return true;
+  }
+
+  @Override
   public Traits traits() {
     Traits usual = defaultBackend().traits();
     return new Traits(

@@ -152,6 +152,11 @@ public final class ZooKeeperBackend implements Backend {
   }
 
   @Override
+  public boolean takesLargeBatches() {
+    return true;
+  }
+
+  @Override
   public Traits traits() {
     Duration minTtl = SessionTerms.minTimeout(tickTime);
     return new Traits(

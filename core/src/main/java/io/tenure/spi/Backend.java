@@ -57,8 +57,9 @@ public interface Backend {
 
   /**
    * Tells whether a session can {@linkplain StoreSession#enqueueAll join} 64 queues in one write
-   * instead of 16, without starving beside busy locks or delaying unrelated ones. Only the lists of
-   * Spring's {@code @WithLock} make use of that, and {@code lockAll} has one limit on all stores.
+   * instead of 16. Such a write may be slow beside busy locks, and may delay unrelated ones. Only
+   * the lists of Spring's {@code @WithLock} make use of that, and {@code lockAll} has one limit on
+   * all stores.
    *
    * @return false by default
    */

@@ -65,11 +65,13 @@ public @interface WithLock {
    *
    * <p>A list of up to 15 elements works on every store. A longer collection is refused, unless the
    * name with its whole text, such as {@code accounts/[1, 2, …]}, has at most 255 bytes. It then
-   * gets up to 64 locks on PostgreSQL and in memory, one of which is for that text. <b>On other
-   * stores, with a wrapped client, or beyond 64 locks, the call locks only that text, and none of
-   * the elements.</b> The client's health then names the method. On every store, the {@linkplain
-   * CurrentLease lease} of such a call is named after the text, so only {@link #fenced} fences the
-   * elements.
+   * gets up to 64 locks, one of which is for that text. On MySQL, MariaDB, SQLite, Redis and
+   * MongoDB, such a call can be slow beside busy locks, and can delay unrelated ones. <b>On Consul
+   * and Kubernetes, with a wrapped client, or beyond 64 locks, the call locks only that text, and
+   * none of the elements.</b> The client's health then names the method. On every store, the
+   * {@linkplain CurrentLease lease} of such a call is named after the text, so only {@link #fenced}
+   * fences the elements. Each distinct text of a longer or an empty list leaves a row in the
+   * guard's table.
    *
    * @return 1 to 16 names
    */

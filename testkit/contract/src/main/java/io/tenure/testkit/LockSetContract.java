@@ -15,6 +15,7 @@ import io.tenure.Lease;
 import io.tenure.LossReason;
 import io.tenure.fencing.FencingClaim;
 import io.tenure.fencing.InMemoryFencingGuard;
+import io.tenure.internal.recipe.lock.BatchLocks;
 import io.tenure.spi.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -236,6 +237,33 @@ abstract class LockSetContract extends ContractGroup {
     assertThat(a.faults().calls(StoreCall.ENQUEUE) - calls).isOne();
     assertThat(a.faults().calls(StoreCall.READ)).isZero();
     assertThat(lease.isHeld()).isTrue();
+  }
+
+  /** On etcd, a single attempt takes another path from 43 names on. */
+  @Test
+  void theLargestBatchesAreTriedAndAwaitedAsAWhole() throws InterruptedException {
+    BatchLocks a = (BatchLocks) clients.join("a").client();
+    TestClient b = clients.join("b");
+    int[] sizes =
+        IntStream.of(42, 43, 64).map(it -> Math.min(it, a.maxNames())).distinct().toArray();
+    for (int size : sizes) {
+      List<String> names = IntStream.range(0, size).mapToObj(i -> size + "-" + i).toList();
+      String last = names.get(size - 1);
+      DistributedLock all = a.lockBatch(names);
+      Lease tried = all.tryAcquire().orElseThrow();
+      assertThat(b.lock(last).tryAcquire()).isEmpty();
+      tried.close();
+
+      Lease single = b.lock(last).acquire();
+      assertThat(all.tryAcquire()).isEmpty();
+      CompletableFuture<Lease> awaited = all.acquireAsync();
+      awaitEntries(lockQueue(last), 2);
+      assertThat(awaited).isNotDone();
+      single.close();
+      try (Lease lease = Eventually.answer(awaited)) {
+        assertThat(lease.token()).isGreaterThan(single.token());
+      }
+    }
   }
 
   /**

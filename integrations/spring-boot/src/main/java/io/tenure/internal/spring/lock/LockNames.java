@@ -7,6 +7,7 @@ import io.tenure.internal.recipe.lock.BatchLocks;
 import io.tenure.spring.WithLock;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -131,6 +132,7 @@ final class LockNames {
     List<List<Object>> allValues = new ArrayList<>();
     SortedSet<String> names = new TreeSet<>();
     SortedSet<String> whole = new TreeSet<>();
+    List<String> redundant = new ArrayList<>();
     boolean allStable = true;
     boolean allNamed = true;
     for (List<Expression> template : templates) {
@@ -146,15 +148,21 @@ final class LockNames {
         allNamed = false;
       }
       names.addAll(expanded);
+      if (!expanded.isEmpty() && values.stream().noneMatch(LockNames::namesItself)) {
+        unexpanded.ifPresent(redundant::addAll);
+      }
       whole.addAll(unexpanded.orElse(expanded));
       allStable &= unexpanded.isPresent();
     }
+    redundant.removeAll(names);
     names.addAll(whole);
     if (names.isEmpty()) {
       throw new IllegalArgumentException("@WithLock on " + method + ": the list of names is empty");
     }
     if (names.size() <= MAX_NAMES) {
-      return allNamed ? CallNames.of(names) : withElements(names, allValues, maxNames.getAsInt());
+      return allNamed
+          ? new CallNames(List.copyOf(names), List.copyOf(names), redundant)
+          : withElements(names, allValues, maxNames.getAsInt());
     }
     if (whole.size() > MAX_NAMES || !allStable) {
       throw new IllegalArgumentException(
@@ -162,6 +170,14 @@ final class LockNames {
               .formatted(method, MAX_NAMES, MAX_NAMES - 1));
     }
     return withElements(whole, allValues, maxNames.getAsInt());
+  }
+
+  /**
+   * A text such as {@code basket-7} may be all that two calls for one collection have in common.
+   */
+  private static boolean namesItself(Object value) {
+    return value instanceof Collection<?> several
+        && !value.toString().equals(Arrays.toString(several.toArray()));
   }
 
   /**
@@ -183,7 +199,7 @@ final class LockNames {
     if (names.removeIf(name -> !ofOlderReplicas.contains(name) && !BatchLocks.isName(name))) {
       warnAboutUnnamed();
     }
-    return new CallNames(List.copyOf(names), List.copyOf(ofOlderReplicas));
+    return new CallNames(List.copyOf(names), List.copyOf(ofOlderReplicas), List.of());
   }
 
   private void warnAboutUnnamed() {

@@ -36,6 +36,8 @@ public final class LockedCall {
   final List<String> missing = new ArrayList<>();
 
   private final List<String> shown;
+  private final List<String> redundant;
+  private final boolean skipsText;
   private final SortedMap<String, Hold> holds = new TreeMap<>();
 
   /**
@@ -67,6 +69,7 @@ public final class LockedCall {
   LockedCall(LockedMethod method, CallNames names, List<Hold> kept, List<Turn> around) {
     this.method = method;
     this.shown = names.shown();
+    this.redundant = names.redundant();
     List<Hold> available = new ArrayList<>(kept);
     List<Turn> callers = new ArrayList<>(around);
     boolean mayBlock = false;
@@ -81,6 +84,11 @@ public final class LockedCall {
           .filter(hold -> hold.names.contains(name))
           .findFirst()
           .ifPresentOrElse(hold -> share(name, hold), () -> missing.add(name));
+    }
+    // Another call may be queued for the text while it waits for the elements that this one holds.
+    skipsText = !missing.isEmpty() && redundant.containsAll(missing);
+    if (skipsText) {
+      missing.clear();
     }
     holds().forEach(Hold::retain);
     turn =
@@ -119,16 +127,23 @@ public final class LockedCall {
   }
 
   /**
-   * Returns the lease of each lock name, sorted by name. The fencing checks lock database rows in
-   * this order, so that two transactions cannot deadlock.
+   * Returns the lease of each name to fence, sorted by name. The fencing checks lock database rows
+   * in this order, so that two transactions cannot deadlock.
    */
   SortedMap<String, Lease> leases() {
     SortedMap<String, Lease> leases = new TreeMap<>();
     holds.forEach((name, hold) -> leases.put(name, hold.lease));
+    redundant.forEach(leases::remove);
     return leases;
   }
 
   public Lease lease() {
+    if (skipsText) {
+      // Guards and claims accept only a lease with one name, which the text's would have been.
+      SortedMap<String, Lease> fenced = leases();
+      String name = fenced.firstKey();
+      return new LeasePart(requireNonNull(fenced.get(name)), List.of(name));
+    }
     String first = shown.stream().filter(missing::contains).findFirst().orElse(shown.get(0));
     Hold hold = requireNonNull(holds.get(first));
     return hold.hidesNames

@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.CasResult;
 import io.tenure.CoordinationClient;
+import io.tenure.DistributedLock;
 import io.tenure.Expected;
 import io.tenure.Health;
 import io.tenure.Lease;
 import io.tenure.LeaseLostException;
 import io.tenure.fencing.FencingClaim;
 import io.tenure.inmemory.InMemoryBackend;
-import io.tenure.jdbc.JdbcBackend;
 import io.tenure.spi.Backend;
 import io.tenure.spring.CurrentLease;
 import io.tenure.spring.LockNotAcquiredException;
@@ -20,6 +20,7 @@ import io.tenure.spring.SpringFencingGuard;
 import io.tenure.spring.TenureAutoConfiguration;
 import io.tenure.spring.WithLock;
 import io.tenure.testkit.server.NeedsStore;
+import io.tenure.testkit.server.ServerSetup;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
 import java.lang.reflect.Proxy;
@@ -27,7 +28,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +42,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Locked methods whose lists have more elements than {@code lockAll} takes. */
+/** Locked methods whose names contain lists. */
 @Tag("slow")
 class BatchTest {
   private static final List<Integer> LARGEST = IntStream.rangeClosed(1, 63).boxed().toList();
@@ -86,6 +89,47 @@ class BatchTest {
           .withBean(DataSource.class, () -> source)
           .withBean(
               DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(source))
+          .run(BatchTest::assertLocksEachElement);
+    }
+  }
+
+  @Test
+  @NeedsStore("etcd")
+  void theLargestBatchLocksEachElementOnEtcd() {
+    assertLocksEachElementOn(Servers.etcd(), server -> "etcd://" + server.address());
+  }
+
+  @Test
+  @NeedsStore("zookeeper")
+  void theLargestBatchLocksEachElementOnZooKeeper() {
+    assertLocksEachElementOn(Servers.zookeeper(), server -> "zookeeper://" + server.address());
+  }
+
+  @Test
+  @NeedsStore("redis")
+  void theLargestBatchLocksEachElementOnRedis() {
+    assertLocksEachElementOn(Servers.redis(), server -> "redis://" + server.address());
+  }
+
+  @Test
+  @NeedsStore("mariadb")
+  void theLargestBatchLocksEachElementOnMariaDb() {
+    assertLocksEachElementOn(Servers.mariadb(), StoreServer::url);
+  }
+
+  @Test
+  @NeedsStore("mongodb")
+  void theLargestBatchLocksEachElementOnMongoDb() {
+    assertLocksEachElementOn(Servers.mongodb(), StoreServer::url);
+  }
+
+  private void assertLocksEachElementOn(ServerSetup setup, Function<StoreServer, String> address) {
+    try (StoreServer server = setup.start()) {
+      withH2
+          .withPropertyValues(
+              "tenure.store=" + address.apply(server),
+              "tenure.lease-ttl=30s",
+              "tenure.allow-two-holders-after-data-loss=true")
           .run(BatchTest::assertLocksEachElement);
     }
   }
@@ -153,9 +197,65 @@ class BatchTest {
   }
 
   @Test
-  void aBatchThatTheStoreDoesNotTakeRunsAndIsReportedOnce() {
+  void onlyTheElementsOfAShortListGetRowsInTheGuardsTable() {
     withH2
-        .withBean(Backend.class, () -> JdbcBackend.connect("jdbc:h2:mem:batches"))
+        .withPropertyValues("tenure.store=memory:")
+        .run(
+            context -> {
+              for (List<?> ids :
+                  List.<List<?>>of(
+                      List.of(1, 2), List.of(2, 1), List.of(), Arrays.asList(1, null))) {
+                context.getBean(Accounts.class).fenced(ids, () -> null);
+              }
+              JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+              assertThat(
+                      jdbc.queryForList(
+                          "SELECT resource FROM tenure_fence WHERE resource LIKE 'accounts/%'",
+                          String.class))
+                  .containsExactlyInAnyOrder(
+                      "accounts/1", "accounts/2", "accounts/[]", "accounts/[1, null]");
+            });
+  }
+
+  @Test
+  void aNestedCallDoesNotWaitBehindAReplicaThatWaitsForItsElements() {
+    Backend store = InMemoryBackend.create();
+    try (var other = CoordinationClient.builder(store).leaseTtl(Duration.ofMinutes(5)).build()) {
+      DistributedLock rival = other.lockAll(List.of("accounts/2", "accounts/3", "accounts/[2, 3]"));
+      withH2
+          .withBean(Backend.class, () -> store)
+          .run(
+              context -> {
+                Accounts accounts = context.getBean(Accounts.class);
+                Callable<CompletableFuture<Lease>> nestedCalls =
+                    () -> {
+                      CompletableFuture<Lease> waiting = rival.acquireAsync();
+                      eventually(
+                          () ->
+                              assertThat(other.lock("accounts/[2, 3]").holderAsync().join())
+                                  .isPresent());
+                      accounts.tryOnce(List.of(2, 3));
+                      accounts.fenced(List.of(2, 3), () -> passGuards(context, 2));
+                      return waiting;
+                    };
+                assertThat(accounts.fenced(List.of(1, 2, 3), nestedCalls).get().isHeld()).isTrue();
+              });
+    }
+  }
+
+  @Test
+  void aBatchThatTheStoreDoesNotTakeRunsAndIsReportedOnce() {
+    Backend real = InMemoryBackend.create();
+    Object limited =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {Backend.class},
+            (proxy, method, arguments) ->
+                method.getName().equals("takesLargeBatches")
+                    ? false
+                    : method.invoke(real, arguments));
+    withH2
+        .withBean(Backend.class, () -> (Backend) limited)
         .run(
             context -> {
               assertLocksOnlyTheText(context, LARGEST);

@@ -93,6 +93,21 @@ class LockNamesTest {
   }
 
   @Test
+  void aTextIsRedundantOnlyIfItJustListsAFewElements() {
+    maxNames = 64;
+    Basket basket = new Basket();
+    basket.add(1);
+
+    assertThat(redundant(List.of(1, 2))).containsExactly("a/[1, 2]");
+    assertThat(List.of(1, basket, List.of(), IntStream.range(0, 16).boxed().toList()))
+        .allSatisfy(id -> assertThat(redundant(id)).isEmpty());
+  }
+
+  private List<String> redundant(Object id) {
+    return template("a/#{#id}").evaluate(this, new Object[] {id}, () -> maxNames).redundant();
+  }
+
+  @Test
   void elementsWithoutANameAreSkippedWithAWarning() {
     Basket basket = new Basket();
     basket.addAll(List.of(new Object(), "x".repeat(300), "two\nlines", 7));
