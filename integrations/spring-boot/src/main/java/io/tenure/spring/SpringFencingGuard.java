@@ -79,12 +79,13 @@ public final class SpringFencingGuard implements BeanFactoryAware {
    *
    * <p>With {@code tenure-backend-jdbc} on the class path, MySQL and MariaDB end the transaction if
    * it sends no statement for {@code tenure.lease-ttl}, so that a frozen holder cannot block its
-   * successor. That needs this guard to be a bean.
+   * successor. That needs this guard to be a bean. On PostgreSQL, run {@code SET LOCAL
+   * idle_in_transaction_session_timeout} before this call.
    *
    * @param lease the lease under which the transaction writes
    * @throws io.tenure.fencing.StaleTokenException if there is a newer holder
-   * @throws io.tenure.LeaseLostException if the lease is that of a job's attempt that Tenure has
-   *     stopped
+   * @throws io.tenure.LeaseLostException if the lease has been lost, or is that of a job's attempt
+   *     that Tenure has stopped. A released lease is judged by its token alone
    * @throws IllegalStateException if there is no transaction of this guard's data source, or if a
    *     suspended transaction of this thread has admitted the same name
    * @throws org.springframework.dao.DataAccessException if the database refuses. After a {@link
@@ -94,9 +95,17 @@ public final class SpringFencingGuard implements BeanFactoryAware {
     admit(lease.name(), lease);
   }
 
-  private record Row(DataSource source, String table, String resource) {}
-
-  void admit(String resource, Lease lease) {
+  /**
+   * Like {@link #admit(Lease)}, but for another resource than the lease's name. The transactions of
+   * one resource take turns, so a job with keys can let them overlap with a resource for each key.
+   * Every transaction on the same data has to name the same resource, with a lease of the same lock
+   * or election.
+   *
+   * @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
+   * @param lease the lease under which the transaction writes
+   * @throws IllegalArgumentException if the name is not allowed
+   */
+  public void admit(String resource, Lease lease) {
     // The token of a stopped attempt would be admitted, because the term continues.
     AttemptLease.refuseIfEnded(lease);
     Row row = new Row(transaction.dataSource(), table, resource);
@@ -111,7 +120,10 @@ public final class SpringFencingGuard implements BeanFactoryAware {
           return true;
         });
     SuspendedClaims.add(row);
+    LostLeases.refuse(lease);
   }
+
+  private record Row(DataSource source, String table, String resource) {}
 
   /** Like {@link #admit}, but leaves the transaction usable if it may not write to the table. */
   Fencing.Answer admitIfWritable(String resource, Lease lease) {

@@ -55,8 +55,8 @@ public final class SpringMongoGuard {
    *
    * @param lease the lease under which the transaction writes
    * @throws io.tenure.fencing.StaleTokenException if there is a newer holder
-   * @throws io.tenure.LeaseLostException if the lease is that of a job's attempt that Tenure has
-   *     stopped
+   * @throws io.tenure.LeaseLostException if the lease has been lost, or is that of a job's attempt
+   *     that Tenure has stopped. A released lease is judged by its token alone
    * @throws IllegalStateException if there is no transaction of this guard's database, if the
    *     server is standalone, or if a suspended transaction of this thread has admitted the name
    * @throws org.springframework.dao.DataAccessException if MongoDB refuses. After a write conflict,
@@ -97,5 +97,6 @@ public final class SpringMongoGuard {
           database.getExceptionTranslator().translateExceptionIfPossible(e), e);
     }
     leases.keySet().forEach(name -> SuspendedClaims.add(new Mark(database, collection, name)));
+    leases.values().forEach(LostLeases::refuse);
   }
 }

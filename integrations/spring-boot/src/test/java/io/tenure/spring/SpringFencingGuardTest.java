@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.LeaseLostException;
 import io.tenure.fencing.StaleTokenException;
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.internal.spring.SetupFailureAnalyzer;
+import io.tenure.testkit.Eventually;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -64,6 +66,29 @@ class SpringFencingGuardTest {
                   .isThrownBy(() -> guard.admit(holder))
                   .withMessageContaining("@Transactional");
             });
+  }
+
+  @Test
+  void aLostLeaseIsRefusedBeforeItsSuccessorHasPassedTheGuard() throws InterruptedException {
+    InMemoryBackend backend = InMemoryBackend.create();
+    try (var source = new SingleConnectionDataSource("jdbc:h2:mem:", true);
+        var client = CoordinationClient.create(backend)) {
+      SpringFencingGuard guard = new SpringFencingGuard(source, "marks").withTable();
+      var transactions = new TransactionTemplate(new DataSourceTransactionManager(source));
+      Lease released = acquire(client);
+      Lease lost = client.lock("accounts").acquire();
+      backend.store().sessions().forEach(backend.store()::expireSession);
+      Eventually.answer(lost.lost());
+      lost.close();
+
+      assertThatThrownBy(() -> transactions.executeWithoutResult(status -> guard.admit(lost)))
+          .isInstanceOf(LeaseLostException.class);
+      assertThatThrownBy(() -> transactions.executeWithoutResult(status -> guard.admit("a", lost)))
+          .isInstanceOf(LeaseLostException.class);
+      transactions.executeWithoutResult(status -> guard.admit("b", released));
+      assertThat(new JdbcTemplate(source).queryForList("SELECT resource FROM marks", String.class))
+          .containsExactly("b");
+    }
   }
 
   @Test

@@ -9,14 +9,17 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.LeaseLostException;
 import io.tenure.fencing.MongoFenceField;
 import io.tenure.fencing.StaleTokenException;
 import io.tenure.spring.SpringMongoGuard;
 import io.tenure.spring.TenureAutoConfiguration;
+import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.ServerSetup;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
+import java.time.Duration;
 import java.util.UUID;
 import java.util.function.Function;
 import org.bson.Document;
@@ -114,6 +117,8 @@ class MongoGuardsOnEveryStoreTest {
                 assertTheFieldRefuses(former, current);
                 assertTheTransactionRefuses(former, current);
               }
+              assertALostLeaseIsRefused(
+                  locks.lock("account").atMostFor(Duration.ofSeconds(1)).acquire());
             });
   }
 
@@ -135,5 +140,14 @@ class MongoGuardsOnEveryStoreTest {
 
     assertThatThrownBy(() -> transaction.executeWithoutResult(status -> guard.admit(former)))
         .isInstanceOf(StaleTokenException.class);
+  }
+
+  private void assertALostLeaseIsRefused(Lease newest) {
+    Eventually.answer(newest.lost());
+    SpringMongoGuard guard = new SpringMongoGuard(database);
+    var transaction = new TransactionTemplate(new MongoTransactionManager(database));
+
+    assertThatThrownBy(() -> transaction.executeWithoutResult(status -> guard.admit(newest)))
+        .isInstanceOf(LeaseLostException.class);
   }
 }
