@@ -59,7 +59,7 @@ class StaleTokenTest {
         .startsWith("'e': a resource has seen a newer token than ")
         .contains("an application with another store or namespace", "rename this job")
         .contains("another lock or election", "the store was replaced")
-        .contains("'After a restore'");
+        .containsSubsequence("restart this process once", "'After a restore'");
 
     end.countDown();
     worker.join();

@@ -212,7 +212,7 @@ public final class TaskTerm {
     recordFailure(e);
     if (isStaleToken(e)) {
       String sentence =
-          "'%s': a resource has seen a newer token than %s, but this lease is held. If an application with another store or namespace uses this name for the same resource, rename this job or election. Otherwise, unless another lock or election uses that resource, the store was replaced or has lost data: see 'After a restore' in docs/guides/operations.md"
+          "'%s': a resource has seen a newer token than %s, but this lease is held. If an application with another store or namespace uses this name for the same resource, rename this job or election. If another lock or election has used that resource, stop that use. Then restart this process once, so that the next leader gets a new token. If that one is refused too, the store was replaced or has lost data: see 'After a restore' in docs/guides/operations.md"
               .formatted(lease.name(), lease.token());
       context.problems.report(staleToken(), sentence);
       if (staleTokenAdvice.tryPass()) {
