@@ -1,20 +1,17 @@
 import io.tenure.CoordinationClient;
-import io.tenure.Lease;
 import io.tenure.SingletonTask;
-import io.tenure.fencing.JdbcFencingGuard;
+import io.tenure.fencing.GuardedDatabase;
 import io.tenure.spi.Backend;
 import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
+import org.sqlite.SQLiteDataSource;
 
 public class Worker {
-  // SQLite allows one writer per file, so the data must not share the file of the election.
-  static final String DATA = "jdbc:sqlite:data.db";
-  static final JdbcFencingGuard GUARD = JdbcFencingGuard.onTable("tenure_fence");
-
   public static void main(String[] args) throws Exception {
-    try (Connection db = DriverManager.getConnection(DATA)) {
-      GUARD.createTable(db);
+    // SQLite allows one writer per file, so the data must not share the file of the election.
+    var dataSource = new SQLiteDataSource();
+    dataSource.setUrl("jdbc:sqlite:data.db");
+    var database = GuardedDatabase.using(dataSource).createTable();
+    try (Connection db = dataSource.getConnection()) {
       db.createStatement().execute("CREATE TABLE IF NOT EXISTS ticks (at TEXT)");
     }
     String store = args.length > 0 ? args[0] : "sqlite:tenure.db";
@@ -29,20 +26,13 @@ public class Worker {
 
     SingletonTask.start(client.leaderLatch("worker"), lease -> {
       while (lease.isHeld()) {
-        writeTick(lease);
+        // This throws if a newer leader has written.
+        database.run("ticks", lease,
+            tx -> tx.createStatement().execute("INSERT INTO ticks VALUES (datetime())"));
+        System.out.println("wrote a tick with token " + lease.token());
         Thread.sleep(1_000);
       }
     });
     Thread.currentThread().join(); // Tenure's own threads do not keep the JVM alive.
-  }
-
-  static void writeTick(Lease lease) throws SQLException {
-    try (Connection tx = DriverManager.getConnection(DATA)) {
-      tx.setAutoCommit(false);
-      GUARD.admit(tx, "ticks", lease.token()); // This throws if a newer leader has written.
-      tx.createStatement().execute("INSERT INTO ticks VALUES (datetime())");
-      tx.commit();
-    }
-    System.out.println("wrote a tick with token " + lease.token());
   }
 }

@@ -1,6 +1,7 @@
 /** Guards that check fencing tokens at the protected resource. This module needs no backend. */
 @org.jspecify.annotations.NullMarked
-@SuppressWarnings("requires-automatic") // MongoDB's driver has only automatic modules.
+// MongoDB's driver has only automatic modules, and io.tenure.jdbc is built later.
+@SuppressWarnings({"requires-automatic", "module"})
 module io.tenure.fencing {
   requires org.slf4j;
   requires static com.google.errorprone.annotations;
@@ -13,4 +14,6 @@ module io.tenure.fencing {
   requires static transitive jdk.httpserver;
 
   exports io.tenure.fencing;
+  exports io.tenure.internal.fencing to
+      io.tenure.jdbc;
 }

@@ -1,5 +1,6 @@
 package io.tenure.jdbc;
 
+import io.tenure.internal.fencing.WaitTimeout;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -8,7 +9,7 @@ import java.time.Duration;
  * Makes MySQL or MariaDB end a transaction whose client has gone silent. A holder that freezes
  * after {@link io.tenure.fencing.JdbcFencingGuard#admit admit} keeps the guard's row locked, and
  * would otherwise block its successor for the server's {@code wait_timeout}, which is eight hours
- * by default.
+ * by default. {@link io.tenure.fencing.GuardedDatabase} sets such a limit itself.
  *
  * <pre>{@code
  * try (Connection tx = dataSource.getConnection();
@@ -27,12 +28,10 @@ import java.time.Duration;
  * <p>The methods do I/O on the calling thread. An instance belongs to the connection's thread.
  */
 public final class IdleTimeout implements AutoCloseable {
-  private final Connection connection;
-  private final long previousSeconds;
+  private final WaitTimeout timeout;
 
-  private IdleTimeout(Connection connection, long previousSeconds) {
-    this.connection = connection;
-    this.previousSeconds = previousSeconds;
+  private IdleTimeout(WaitTimeout timeout) {
+    this.timeout = timeout;
   }
 
   /**
@@ -67,14 +66,7 @@ public final class IdleTimeout implements AutoCloseable {
           "IdleTimeout needs MySQL or MariaDB, but the database is "
               + connection.getMetaData().getDatabaseProductName());
     }
-    long previous = Long.parseLong(Sql.of("SELECT @@session.wait_timeout").queryText(connection));
-    long wholeSeconds = Math.min(previous, limit.toSeconds());
-    assign(connection, Math.min(previous, wholeSeconds + (limit.toNanosPart() > 0 ? 1 : 0)));
-    return new IdleTimeout(connection, previous);
-  }
-
-  private static void assign(Connection connection, long seconds) throws SQLException {
-    Sql.of("SET SESSION wait_timeout = " + seconds).update(connection);
+    return new IdleTimeout(WaitTimeout.lower(connection, limit));
   }
 
   /**
@@ -85,8 +77,6 @@ public final class IdleTimeout implements AutoCloseable {
    */
   @Override
   public void close() throws SQLException {
-    if (!connection.isClosed()) {
-      assign(connection, previousSeconds);
-    }
+    timeout.close();
   }
 }

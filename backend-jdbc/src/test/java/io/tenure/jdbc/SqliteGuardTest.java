@@ -3,8 +3,12 @@ package io.tenure.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.tenure.CoordinationClient;
 import io.tenure.FencingToken;
+import io.tenure.Lease;
+import io.tenure.OutcomeUnknownException;
 import io.tenure.fencing.Admission;
+import io.tenure.fencing.GuardedDatabase;
 import io.tenure.fencing.JdbcFencingGuard;
 import io.tenure.fencing.StaleTokenException;
 import io.tenure.testkit.server.NeedsStore;
@@ -13,10 +17,12 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.sqlite.SQLiteDataSource;
 
 /** {@link JdbcFencingGuard} protects data in a SQLite file. */
 @NeedsStore("sqlite")
@@ -25,6 +31,7 @@ class SqliteGuardTest {
   private static final FencingToken OLD = FencingToken.of(0, 1);
   private static final FencingToken NEW = FencingToken.of(0, 2);
 
+  private final SQLiteDataSource source = new SQLiteDataSource();
   private Connection first;
   private Connection second;
 
@@ -32,6 +39,7 @@ class SqliteGuardTest {
   void connect(@TempDir Path directory) throws SQLException {
     String url =
         "jdbc:sqlite:" + directory.resolve("data.db") + "?journal_mode=WAL&busy_timeout=10";
+    source.setUrl(url);
     first = DriverManager.getConnection(url);
     second = DriverManager.getConnection(url);
     GUARD.createTable(first);
@@ -95,5 +103,30 @@ class SqliteGuardTest {
 
     assertThatExceptionOfType(SQLTransactionRollbackException.class)
         .isThrownBy(() -> GUARD.admit(first, "accounts", OLD));
+  }
+
+  @Test
+  void aGuardedCallTellsARefusedCommitFromAnUnknownOne() throws Exception {
+    source.setEnforceForeignKeys(true);
+    GuardedDatabase database = GuardedDatabase.using(source).createTable();
+    try (var client =
+            CoordinationClient.builder(JdbcBackend.connect("jdbc:h2:mem:guard"))
+                .leaseTtl(Duration.ofMinutes(5))
+                .build();
+        Lease lease = client.lock("accounts").acquire()) {
+      database.run(
+          lease,
+          Sql.of(
+                  "CREATE TABLE t (id INT PRIMARY KEY, up INT REFERENCES t DEFERRABLE INITIALLY DEFERRED)")
+              ::update);
+      assertThat(GUARD.highWaterMark(first, "accounts")).contains(lease.token());
+
+      assertThatExceptionOfType(SQLException.class)
+          .isThrownBy(() -> database.run(lease, Sql.of("INSERT INTO t VALUES (1, 2)")::update))
+          .withMessageContaining("FOREIGN KEY");
+      // The driver's commit fails here although the transaction has been committed.
+      assertThatExceptionOfType(OutcomeUnknownException.class)
+          .isThrownBy(() -> database.run(lease, Sql.of("COMMIT")::update));
+    }
   }
 }

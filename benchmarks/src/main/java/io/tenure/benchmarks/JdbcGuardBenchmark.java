@@ -2,9 +2,13 @@ package io.tenure.benchmarks;
 
 import static io.tenure.fencing.FenceColumn.part;
 
+import io.tenure.CoordinationClient;
 import io.tenure.FencingToken;
+import io.tenure.Lease;
 import io.tenure.fencing.FenceColumn;
+import io.tenure.fencing.GuardedDatabase;
 import io.tenure.fencing.JdbcFencingGuard;
+import io.tenure.inmemory.InMemoryBackend;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -17,6 +21,7 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
 /**
  * Compares a PostgreSQL transaction that changes one row with the same transaction behind a guard.
@@ -41,6 +46,11 @@ public class JdbcGuardBenchmark {
   @SuppressWarnings("NullAway.Init") // set in start
   private Connection tx;
 
+  @SuppressWarnings("NullAway.Init") // set in start
+  private GuardedDatabase database;
+
+  private final CoordinationClient client = CoordinationClient.create(InMemoryBackend.create());
+  private final Lease lease = client.lock(RESOURCE).acquireAsync().join();
   private long last;
 
   /** Starts the server, with two accounts. */
@@ -48,7 +58,7 @@ public class JdbcGuardBenchmark {
   public void start() throws IOException, SQLException {
     server = new Postgres();
     tx = server.connect(synchronousCommit.equals("on"));
-    guard.createTable(tx);
+    database = GuardedDatabase.using(new SingleConnectionDataSource(tx, true)).createTable();
     tx.setAutoCommit(false);
     execute("CREATE TABLE account (id VARCHAR(20) PRIMARY KEY, balance BIGINT NOT NULL)");
     execute("INSERT INTO account VALUES ('plain', 0), ('guarded', 0)");
@@ -59,6 +69,7 @@ public class JdbcGuardBenchmark {
   /** Stops the server. */
   @TearDown
   public void stop() throws IOException, SQLException {
+    client.close();
     tx.close();
     server.close();
   }
@@ -73,6 +84,12 @@ public class JdbcGuardBenchmark {
           write("guarded");
           tx.commit();
         });
+  }
+
+  /** Measures a call of {@link GuardedDatabase}, which sets the idle limit and admits twice. */
+  @Benchmark
+  public void guardedDatabase(GuardedPair pair) throws Exception {
+    pair.run(this::plain, () -> database.run(lease, sameConnection -> write("guarded")));
   }
 
   /** Measures {@code admitOnce} with a new sequence number for each write. */

@@ -29,6 +29,10 @@ public interface ClaimMarks {
    * recorded if the request fails. Serialization failures (SQLState class 40) are retried a few
    * times.
    *
+   * <p><b>Give the marks a table of their own.</b> They record a claim's sequence number too, so
+   * {@link JdbcFencingGuard#admitOnce} on the same table would take every request for a retry, and
+   * none would be applied.
+   *
    * @param guard the guard, whose table must already exist
    * @param dataSource provides a connection for each claim
    * @return the marks

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * FenceColumn fence = FenceColumn.of("account", "fence");
  * fence.update(connection, lease.token(),
  *     FenceColumn.part("balance = ?", 100), FenceColumn.part("id = ?", 42));
- * // UPDATE account SET balance = ?, fence = ? WHERE (id = ?) AND fence <= ?
+ * // UPDATE account SET balance = ?, fence = ? WHERE (id = ?) AND COALESCE(fence, 0) <= ?
  * }</pre>
  *
  * <p>After a row was written or {@linkplain #seal sealed} with a token, this class refuses to
@@ -30,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  * and set the column to the current token when you insert a row. Writes that omit the token
  * condition are not guarded. The guard does not distinguish a retry from a second write. If you
  * need that distinction, see {@link JdbcFencingGuard#admitOnce}.
+ *
+ * <p>NULL in the column counts as 0. Do not map the column in JPA, which would write an old token
+ * back when it saves the entity.
  *
  * <p>The column stores only one token per row. If a {@linkplain FencingToken#isShared shared} lease
  * has several holders, a row therefore refuses every holder whose token is smaller than the last
@@ -123,8 +126,12 @@ public final class FenceColumn {
         + " = ? WHERE ("
         + condition
         + ") AND "
-        + column
+        + storedToken()
         + " <= ?";
+  }
+
+  private String storedToken() {
+    return "COALESCE(" + column + ", 0)";
   }
 
   /**
@@ -166,7 +173,7 @@ public final class FenceColumn {
   public int seal(Connection connection, FencingToken token, Part condition) throws SQLException {
     String sql =
         "UPDATE %s SET %s = ? WHERE (%s) AND %s <= ?"
-            .formatted(table, column, condition.sql(), column);
+            .formatted(table, column, condition.sql(), storedToken());
     return run(connection, sql, List.of(), token, condition);
   }
 
@@ -210,7 +217,7 @@ public final class FenceColumn {
   private OptionalLong newest(Connection connection, Part condition) throws SQLException {
     return Sql.query(
         connection,
-        "SELECT MAX(%s) FROM %s WHERE (%s)".formatted(column, table, condition.sql()),
+        "SELECT MAX(%s) FROM %s WHERE (%s)".formatted(storedToken(), table, condition.sql()),
         condition.values(),
         row -> {
           row.next();

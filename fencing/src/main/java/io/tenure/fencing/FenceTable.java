@@ -86,7 +86,7 @@ final class FenceTable {
           "the guard's table needs the column RESOURCE, which is a reserved word in Oracle: use"
               + " FenceColumn instead");
     }
-    String nameType = isMySql(product) ? EXACT_NAME : PORTABLE_NAME;
+    String nameType = Sql.isMySql(product) ? EXACT_NAME : PORTABLE_NAME;
     if (!product.equals("h2")) {
       createOrUpgrade(connection, nameType);
       return;
@@ -97,10 +97,6 @@ final class FenceTable {
     } finally {
       H2_ALTER_LOCK.unlock();
     }
-  }
-
-  private static boolean isMySql(String product) {
-    return product.contains("mysql") || product.contains("mariadb");
   }
 
   private void createOrUpgrade(Connection connection, String nameType) throws SQLException {
@@ -156,7 +152,7 @@ final class FenceTable {
    * @return whether the database is one of these
    */
   boolean avoidGapLock(Connection tx, String resource) throws SQLException {
-    boolean isMySql = isMySql(Sql.product(tx));
+    boolean isMySql = Sql.isMySql(Sql.product(tx));
     if (isMySql) {
       Sql.update(
           tx,

@@ -223,7 +223,8 @@ public final class FencingVerifier {
 
     /**
      * Makes the verifier store the greatest token of each name (its high-water mark) outside the
-     * process, for example {@linkplain ClaimMarks#inDatabase in a database}.
+     * process, for example {@linkplain ClaimMarks#inDatabase in a database}. Do not use the table
+     * on which a handler calls {@link JdbcFencingGuard#admitOnce}, or no numbered write is applied.
      *
      * @param keeper the storage for the marks
      * @return this builder

@@ -10,7 +10,8 @@ import java.util.Optional;
 /**
  * A fencing guard for data in a SQL database. It keeps a table with one high-water mark (the
  * greatest token seen) for each resource name, and checks and raises the mark inside the caller's
- * own transaction.
+ * own transaction. Unless a framework begins that transaction, use {@link GuardedDatabase}, which
+ * also keeps a frozen holder from blocking its successor.
  *
  * <pre>{@code
  * tx.setAutoCommit(false);
@@ -58,6 +59,7 @@ import java.util.Optional;
  * <p>The guard is thread-safe, because its only state is the table's name, but each {@link
  * Connection} must be used by one thread at a time. All I/O happens on the given connection and on
  * the calling thread. Statements wait for a row lock until the database's own lock timeout expires.
+ * A wait of five seconds is logged, at most once a minute.
  */
 public final class JdbcFencingGuard {
   /*
@@ -67,6 +69,13 @@ public final class JdbcFencingGuard {
    * case no attempt can succeed.
    */
   private static final int MAX_ATTEMPTS = 4;
+
+  private static final WaitWarning WAITS =
+      new WaitWarning(
+          JdbcFencingGuard.class,
+          "the guard of '{}' has waited for {} s, probably for another transaction that has admitted"
+              + " this resource. If its process is frozen or gone, end its session in the database:"
+              + " see 'A guard waits' in docs/guides/troubleshooting.md");
 
   private final FenceTable table;
 
@@ -186,6 +195,9 @@ public final class JdbcFencingGuard {
    * does not change the stored number. The row is certain to be locked only if the result is {@link
    * Admission#APPLY}. This method does I/O.
    *
+   * <p><b>Do not share the table with {@link ClaimMarks#inDatabase}.</b> The verifier would record
+   * each number first, so that every write would count as applied before.
+   *
    * @param tx a connection with autocommit off, which the write will use too
    * @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
    * @param token the token that came with the request
@@ -236,6 +248,16 @@ public final class JdbcFencingGuard {
       throws SQLException {
     ResourceNames.check(resource);
     Objects.requireNonNull(token, "token");
+    Runnable endOfWait = WAITS.watch(resource);
+    try {
+      return lockAndRaise(tx, resource, token, sequence);
+    } finally {
+      endOfWait.run();
+    }
+  }
+
+  private Admission lockAndRaise(Connection tx, String resource, FencingToken token, long sequence)
+      throws SQLException {
     if (!Sql.isInTransaction(tx)) {
       throw new IllegalStateException(
           "the lock on the resource's row must last until the caller commits: call"

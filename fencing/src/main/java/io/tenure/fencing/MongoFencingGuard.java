@@ -17,10 +17,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.FindOneAndUpdateOptions;
 import com.mongodb.client.model.ReturnDocument;
 import io.tenure.FencingToken;
-import io.tenure.spi.ClientLog;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
@@ -53,8 +50,13 @@ import org.jspecify.annotations.Nullable;
  */
 @SuppressWarnings("exports") // With "requires transitive", every user would need the driver.
 public final class MongoFencingGuard {
-  private static final ClientLog log = ClientLog.of(MongoFencingGuard.class);
-  private static final long SLOW_SECONDS = 5;
+  private static final WaitWarning WAITS =
+      new WaitWarning(
+          MongoFencingGuard.class,
+          "the seal of '{}' has waited for {} s. Unless MongoDB lacks a primary or a majority, another"
+              + " holder's transaction is still open. If that holder has crashed or is frozen, the"
+              + " server aborts the transaction after 60 to 90 s by default, which a lower"
+              + " transactionLifetimeLimitSeconds shortens");
   private static final String TOKEN = "token";
   private static final String EXCLUSIVE_TOKEN = "exclusiveToken";
   private static final int ILLEGAL_OPERATION = 20;
@@ -88,8 +90,8 @@ public final class MongoFencingGuard {
    * <p>This method does I/O outside any transaction, and waits until an open transaction that has
    * admitted a token for this resource has ended. If that transaction's holder has crashed or is
    * frozen, the wait lasts until the server aborts it, which takes 60 to 90 seconds by default
-   * ({@code transactionLifetimeLimitSeconds}). A wait of five seconds is logged as a warning. Do
-   * not call this method inside a transaction.
+   * ({@code transactionLifetimeLimitSeconds}). A wait of five seconds is logged, at most once a
+   * minute. Do not call this method inside a transaction.
    *
    * @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
    * @param token the new holder's token
@@ -97,30 +99,12 @@ public final class MongoFencingGuard {
    * @throws IllegalArgumentException if the name is not allowed
    */
   public void seal(String resource, FencingToken token) {
-    CompletableFuture<Boolean> isSlow = new CompletableFuture<>();
-    isSlow
-        .completeOnTimeout(true, SLOW_SECONDS, TimeUnit.SECONDS)
-        .thenAccept(
-            slow -> {
-              if (slow) {
-                warnOfWait(resource);
-              }
-            });
+    Runnable endOfWait = WAITS.watch(resource);
     try {
       raise(null, resource, token);
     } finally {
-      isSlow.complete(false);
+      endOfWait.run();
     }
-  }
-
-  private static void warnOfWait(String resource) {
-    log.warn(
-        "the seal of '{}' has waited for {} s. Unless MongoDB lacks a primary or a majority, another"
-            + " holder's transaction is still open. If that holder has crashed or is frozen, the"
-            + " server aborts the transaction after 60 to 90 s by default, which a lower"
-            + " transactionLifetimeLimitSeconds shortens",
-        resource,
-        SLOW_SECONDS);
   }
 
   /**

@@ -105,6 +105,10 @@ final class Sql {
     return connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT);
   }
 
+  static boolean isMySql(String product) {
+    return product.contains("mysql") || product.contains("mariadb");
+  }
+
   static <T> T query(Connection connection, String sql, List<?> parameters, Reader<T> reader)
       throws SQLException {
     String routed = product(connection).equals("postgresql") ? TO_PRIMARY + sql : sql;

@@ -75,6 +75,22 @@ abstract class FenceColumnGroup extends DatabaseGroup {
   }
 
   @Test
+  void takesNullForZero() throws SQLException {
+    FenceColumn sealed = FenceColumn.of("account", "sealed");
+    FenceColumn updated = FenceColumn.of("account", "updated");
+    try (Connection connection = database.connect()) {
+      execute(connection, "ALTER TABLE account ADD sealed BIGINT");
+      execute(connection, "ALTER TABLE account ADD updated BIGINT");
+
+      assertThat(sealed.seal(connection, FencingToken.of(0, 2), ACCOUNT_42)).isOne();
+      assertThat(updated.update(connection, FencingToken.of(0, 2), part("balance = 1"), ACCOUNT_42))
+          .isOne();
+      assertThatExceptionOfType(StaleTokenException.class)
+          .isThrownBy(() -> updated.seal(connection, FencingToken.of(0, 1), ACCOUNT_42));
+    }
+  }
+
+  @Test
   void tellsAMissingRowFromARefusal() throws SQLException {
     try (Connection connection = database.connect()) {
       assertThat(

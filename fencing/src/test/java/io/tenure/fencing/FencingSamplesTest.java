@@ -31,9 +31,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/**
- * The samples of {@code docs/guides/fencing.md}: the lines between the markers are identical there.
- */
+/** The samples of the Javadoc and of {@code docs/guides/fencing.md}, which has the marked lines. */
 class FencingSamplesTest {
   private record Holder(FencingToken token) {}
 
@@ -45,8 +43,8 @@ class FencingSamplesTest {
   void createAccounts() throws SQLException {
     tx = DriverManager.getConnection("jdbc:h2:mem:");
     guard.createTable(tx);
-    execute("CREATE TABLE account (id VARCHAR(20) PRIMARY KEY, balance INT NOT NULL)");
-    execute("INSERT INTO account VALUES ('42', 1000)");
+    execute("CREATE TABLE account (id INT PRIMARY KEY, balance INT NOT NULL)");
+    execute("INSERT INTO account VALUES (42, 1000)");
     tx.setAutoCommit(false);
   }
 
@@ -57,14 +55,12 @@ class FencingSamplesTest {
 
   @Test
   void sealBeforeRead() throws SQLException {
-    // sample
     guard.seal(tx, "accounts/42", lease.token()); // once per lease, before anything is read
     tx.commit();
 
     guard.admit(tx, "accounts/42", lease.token()); // first in every transaction that writes
     writeBalance(tx, readBalance(tx) - 100);
     tx.commit();
-    // end
     assertThat(readBalance(tx)).isEqualTo(900);
     assertThatExceptionOfType(StaleTokenException.class)
         .isThrownBy(() -> guard.admit(tx, "accounts/42", FencingToken.of(0, 6)));
@@ -79,13 +75,11 @@ class FencingSamplesTest {
   }
 
   private Admission debitOnce(FencingToken token, long sequence) throws SQLException {
-    // sample
     Admission admission = guard.admitOnce(tx, "accounts/42", token, sequence);
     if (admission == Admission.APPLY) {
       writeBalance(tx, readBalance(tx) - 100);
     }
     tx.commit();
-    // end
     return admission;
   }
 
@@ -104,7 +98,7 @@ class FencingSamplesTest {
                 guard.admit(tx, "accounts/42", lease.token());
                 return true;
               });
-          jdbc.update("UPDATE account SET balance = balance - ? WHERE id = ?", 100, "42");
+          jdbc.update("UPDATE account SET balance = balance - ? WHERE id = ?", 100, 42);
         });
     assertThat(readBalance(tx)).isEqualTo(900);
     assertThat(guard.highWaterMark(tx, "accounts/42")).contains(lease.token());
@@ -116,7 +110,7 @@ class FencingSamplesTest {
     FenceColumn fence = FenceColumn.of("account", "fence");
     execute(fence.addColumnSql()); // once, in a migration
 
-    FenceColumn.Part account = FenceColumn.part("id = ?", "42");
+    FenceColumn.Part account = FenceColumn.part("id = ?", 42);
     fence.seal(tx, lease.token(), account);
     tx.commit();
     fence.update(tx, lease.token(), FenceColumn.part("balance = ?", 900), account);
@@ -135,12 +129,10 @@ class FencingSamplesTest {
     ExecutorService threads = Executors.newCachedThreadPool();
     server.setExecutor(threads);
     FencingVerifier verifier = FencingVerifier.create();
-    // sample
     server
         .createContext("/accounts/42", this::debit)
         .getFilters()
         .add(new HttpClaimFilter(verifier, exchange -> "accounts/42"));
-    // end
     server.start();
     try {
       FencingClaim claim =

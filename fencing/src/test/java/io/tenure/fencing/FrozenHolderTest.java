@@ -24,7 +24,7 @@ class FrozenHolderTest {
         Connection frozen = database.begin();
         Connection next = database.begin()) {
       try (Statement setting = frozen.createStatement()) {
-        setting.execute("SET idle_in_transaction_session_timeout = '500ms'");
+        setting.execute("SET LOCAL idle_in_transaction_session_timeout = '500ms'");
       }
       FencedDatabase.GUARD.admit(frozen, ACCOUNT, new FencingToken(7));
 

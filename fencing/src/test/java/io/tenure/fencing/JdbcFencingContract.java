@@ -125,4 +125,11 @@ abstract class JdbcFencingContract {
       super(JdbcFencingContract.this);
     }
   }
+
+  @Nested
+  class GuardedCalls extends GuardedDatabaseGroup {
+    GuardedCalls() {
+      super(JdbcFencingContract.this);
+    }
+  }
 }

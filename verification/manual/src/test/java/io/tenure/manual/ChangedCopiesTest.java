@@ -36,7 +36,8 @@ final class ChangedCopiesTest {
 
   private static final Pattern RETURNS_THIS =
       Pattern.compile(
-          "\\.(Builder|ClientBuilder|ServerSetup)#|\\.LeaderLatch#start$|\\.Lease#ensureHeld$");
+          "\\.(Builder|ClientBuilder|ServerSetup)#|\\.LeaderLatch#start$|\\.Lease#ensureHeld$"
+              + "|\\.GuardedDatabase#createTable$");
 
   private static List<ExecutableElement> chainable;
 

@@ -13,9 +13,10 @@ import io.tenure.LossReason;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
 import io.tenure.Subscription;
-import io.tenure.fencing.JdbcFencingGuard;
+import io.tenure.fencing.GuardedDatabase;
 import io.tenure.spi.Backend;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -26,23 +27,20 @@ import javax.sql.DataSource;
  */
 @SuppressWarnings({"try", "unused"})
 abstract class ReadmeLines {
-  void readme(DataSource dataSource) throws InterruptedException {
-    var client = CoordinationClient.create(Backend.connect("etcd://etcd-1,etcd-2,etcd-3"));
-    var guard = JdbcFencingGuard.onTable("tenure_fence");
+  void readme(DataSource dataSource) throws InterruptedException, SQLException {
+    var database = GuardedDatabase.using(dataSource).createTable();
+    var client = CoordinationClient.create(Backend.connect("etcd://localhost:2379"));
+    Runtime.getRuntime().addShutdownHook(new Thread(client::close));
 
     SingletonTask.start(
         client.leaderLatch("reports"),
         lease -> {
           while (lease.isHeld()) {
-            try (Connection tx = dataSource.getConnection()) {
-              tx.setAutoCommit(false);
-              guard.admit(tx, "reports", lease.token());
-              rebuildReports(tx);
-              tx.commit();
-            }
+            database.run(lease, tx -> rebuildReports(tx));
             Thread.sleep(60_000);
           }
         });
+    Thread.currentThread().join();
 
     try (Lease lease = client.lock("accounts/42").acquire()) {
       transfer(lease.token());

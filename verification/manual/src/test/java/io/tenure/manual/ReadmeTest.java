@@ -53,7 +53,8 @@ final class ReadmeTest {
         + " integrations/kubernetes/src/test/java/io/tenure/kubernetes/ReportsReplica.java",
     "docs/guides/fencing.md,"
         + " examples/spring-reports/src/test/java/io/tenure/examples/writes/FencedWrites.java"
-        + " examples/spring-reports/src/test/java/io/tenure/examples/writes/Accounts.java"
+        + " integrations/spring-boot/src/test/java/io/tenure/spring/recipes/Recipes.java"
+        + " integrations/spring-boot/src/test/java/io/tenure/spring/recipes/Orders.java"
         + " backend-redis/src/test/java/io/tenure/redis/FencingRecipeTest.java"
         + " backend-mongodb/src/test/java/io/tenure/mongodb/guards/MongoFenceFieldTest.java"
         + " backend-mongodb/src/test/java/io/tenure/mongodb/guards/MongoFencingGuardTest.java"

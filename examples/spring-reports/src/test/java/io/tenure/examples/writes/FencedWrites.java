@@ -2,8 +2,10 @@ package io.tenure.examples.writes;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.fencing.ClaimMarks;
 import io.tenure.fencing.FencingClaim;
 import io.tenure.fencing.FencingVerifier;
+import io.tenure.fencing.GuardedDatabase;
 import io.tenure.fencing.JdbcFencingGuard;
 import io.tenure.servlet.ServletClaimFilter;
 import io.tenure.spring.SpringFencingGuard;
@@ -56,14 +58,8 @@ class FencedWrites {
   }
 
   static void debit(DataSource dataSource, Lease lease, int amount) throws SQLException {
-    var guard = JdbcFencingGuard.onTable("tenure_fence");
-
-    try (Connection tx = dataSource.getConnection()) {
-      tx.setAutoCommit(false);
-      guard.admit(tx, "accounts/42", lease.token());
-      withdraw(tx, amount);
-      tx.commit();
-    }
+    var database = GuardedDatabase.using(dataSource).createTable();
+    database.run(lease, tx -> withdraw(tx, amount));
   }
 
   private static void withdraw(Connection tx, int amount) throws SQLException {
@@ -90,10 +86,10 @@ class FencedWrites {
   }
 
   @Bean
-  FilterRegistrationBean<ServletClaimFilter> claims() {
-    var filter =
-        new ServletClaimFilter(
-            FencingVerifier.create(), request -> request.getRequestURI().substring(1));
+  FilterRegistrationBean<ServletClaimFilter> claims(DataSource dataSource) {
+    var marks = ClaimMarks.inDatabase(JdbcFencingGuard.onTable("tenure_claims"), dataSource);
+    var verifier = FencingVerifier.builder().marksIn(marks).build();
+    var filter = new ServletClaimFilter(verifier, request -> request.getRequestURI().substring(1));
     var registration = new FilterRegistrationBean<>(filter);
     registration.addUrlPatterns("/accounts/*");
     registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.fencing.JdbcFencingGuard;
 import io.tenure.fencing.StaleTokenException;
 import io.tenure.spring.SpringFencingGuard;
 import jakarta.persistence.EntityManager;
@@ -15,6 +16,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpResponse.BodyHandlers;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -51,7 +53,12 @@ class FencedWritesTest {
   void changeHolder() throws InterruptedException {
     jdbc().update("MERGE INTO account (id, balance) VALUES (42, 1000)");
     former = acquire();
-    holder = acquire();
+    holder = bean(CoordinationClient.class).lock("accounts/42").acquire();
+  }
+
+  @AfterEach
+  void release() {
+    holder.close();
   }
 
   private static Lease acquire() throws InterruptedException {
@@ -140,6 +147,7 @@ class FencedWritesTest {
 
   @Test
   void overHttp() throws Exception {
+    jdbc().execute(JdbcFencingGuard.onTable("tenure_claims").createTableSql());
     assertThat(send(holder)).isEqualTo(200);
     assertThat(send(former)).isEqualTo(409);
   }

@@ -1,0 +1,285 @@
+package io.tenure.fencing;
+
+import static java.util.Objects.requireNonNull;
+
+import io.tenure.Lease;
+import io.tenure.internal.annotation.CheckReturnValue;
+import io.tenure.internal.queue.Contender;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs transactions that a former holder of a lease cannot commit once its successor has committed
+ * one. It works on PostgreSQL, MySQL, MariaDB, SQLite and H2, with the leases of any store.
+ *
+ * <pre>{@code
+ * var database = GuardedDatabase.using(dataSource).createTable();
+ * database.run(lease, tx -> rebuildReports(tx));
+ * List<Order> open = database.call(lease, tx -> openOrders(tx));
+ * }</pre>
+ *
+ * <p>Each call borrows a connection, begins a transaction with an {@linkplain #withIdleLimit idle
+ * limit}, {@linkplain JdbcFencingGuard#admit admits} the token, checks the lease, and runs the work
+ * once. It then checks and admits again, and commits. The transactions of one resource take turns.
+ * Once a call with an exclusive lease has returned, its reads are {@linkplain io.tenure.fencing
+ * sealed}, except on H2 at SERIALIZABLE. The holders of a shared lock do not shut each other out.
+ *
+ * <p><b>Only the statements on {@code tx} are guarded.</b> Each call is a transaction of its own,
+ * so in a transaction of Spring or JTA, use a guard's {@code admit} instead. On MySQL, MariaDB and
+ * H2, DDL and {@code TRUNCATE} commit. The second admission still refuses the rows that a former
+ * holder writes afterwards, but cannot undo a second such statement, or what that one has
+ * committed. Use {@code DELETE}.
+ *
+ * <p>This class uses the rows of {@link JdbcFencingGuard}. If you move a program from that guard,
+ * keep its table and its resource's name, so that old and new replicas fence each other.
+ *
+ * <p>An instance is immutable and thread-safe. The work and all I/O run on the calling thread. A
+ * loss of the lease does not abort a running statement, and most drivers ignore interrupts.
+ */
+public final class GuardedDatabase {
+  private static final Duration DEFAULT_IDLE_LIMIT = Duration.ofSeconds(15);
+
+  /** PostgreSQL keeps the limit as an int of milliseconds. */
+  private static final Duration MAX_IDLE_LIMIT = Duration.ofDays(24);
+
+  private static final ThreadLocal<Set<DataSource>> SOURCES_IN_USE =
+      ThreadLocal.withInitial(() -> Collections.newSetFromMap(new IdentityHashMap<>()));
+
+  /**
+   * The statements of a transaction without a result.
+   *
+   * @param <X> the work's own checked exception
+   */
+  @FunctionalInterface
+  public interface Work<X extends Exception> {
+    /**
+     * Runs the statements.
+     *
+     * @param tx the connection, which the work must not commit, roll back, close or keep
+     * @throws SQLException if a statement fails
+     * @throws X if the work fails in another way
+     */
+    void run(Connection tx) throws SQLException, X;
+  }
+
+  /**
+   * The statements of a transaction with a result.
+   *
+   * @param <T> the result's type
+   * @param <X> the work's own checked exception
+   */
+  @FunctionalInterface
+  public interface Call<T extends @Nullable Object, X extends Exception> {
+    /**
+     * Runs the statements.
+     *
+     * @param tx the connection, which the work must not commit, roll back, close or keep
+     * @return the result
+     * @throws SQLException if a statement fails
+     * @throws X if the work fails in another way
+     */
+    T call(Connection tx) throws SQLException, X;
+  }
+
+  private final DataSource source;
+  private final JdbcFencingGuard guard;
+  private final Duration idleLimit;
+
+  private GuardedDatabase(DataSource source, JdbcFencingGuard guard, Duration idleLimit) {
+    this.source = source;
+    this.guard = guard;
+    this.idleLimit = idleLimit;
+  }
+
+  /**
+   * Guards transactions with the table {@code tenure_fence}. Does no I/O.
+   *
+   * @param dataSource the application's data source, which this class never closes
+   * @return the guarded database
+   */
+  public static GuardedDatabase using(DataSource dataSource) {
+    return new GuardedDatabase(
+        requireNonNull(dataSource, "dataSource"),
+        JdbcFencingGuard.onTable("tenure_fence"),
+        DEFAULT_IDLE_LIMIT);
+  }
+
+  /**
+   * Returns a copy that keeps its tokens in another table.
+   *
+   * @param table a name as for {@link JdbcFencingGuard#onTable}
+   * @return the copy
+   * @throws IllegalArgumentException if the name is not allowed
+   */
+  @CheckReturnValue
+  public GuardedDatabase withTable(String table) {
+    return new GuardedDatabase(source, JdbcFencingGuard.onTable(table), idleLimit);
+  }
+
+  /**
+   * Returns a copy with another limit on the pause between two statements. After that time, the
+   * server rolls back and closes the connection, so that a frozen holder does not block its
+   * successor. A holder that is merely busy fails in the same way. If the connection has a shorter
+   * limit, that one stays. SQLite and H2 have no such limit.
+   *
+   * <p>On PostgreSQL under Linux, the transaction also gets this limit as its {@code
+   * tcp_user_timeout}, and a {@code client_connection_check_interval} of one second, unless they
+   * are set already. On MySQL and MariaDB, a client that freezes while it receives a large result
+   * is subject to the server's {@code net_write_timeout}.
+   *
+   * @param limit from one second to 24 days; 15 seconds by default
+   * @return the copy
+   * @throws IllegalArgumentException if the limit is outside that range
+   */
+  @CheckReturnValue
+  public GuardedDatabase withIdleLimit(Duration limit) {
+    if (limit.toSeconds() < 1 || limit.compareTo(MAX_IDLE_LIMIT) > 0) {
+      throw new IllegalArgumentException(
+          "the idle limit must be from one second to 24 days, but is " + limit);
+    }
+    return new GuardedDatabase(source, guard, limit);
+  }
+
+  /**
+   * {@linkplain JdbcFencingGuard#createTable Creates the guard's table} unless it exists. Once
+   * {@code tenure_fence} exists, Spring's {@code fenced = true} uses it too, so every application
+   * with fenced work in that schema needs the privileges for it.
+   *
+   * @return this object
+   * @throws SQLException if the database reports an error
+   */
+  public GuardedDatabase createTable() throws SQLException {
+    try (Connection connection = source.getConnection()) {
+      boolean hadAutoCommit = connection.getAutoCommit();
+      connection.setAutoCommit(true);
+      try {
+        guard.createTable(connection);
+      } finally {
+        connection.setAutoCommit(hadAutoCommit);
+      }
+    }
+    return this;
+  }
+
+  /**
+   * Like {@link #call(Lease, Call)}, for work without a result.
+   *
+   * @param <X> the work's own checked exception
+   * @param lease the lease under which the work runs
+   * @param work the statements
+   * @throws SQLException if the database reports an error
+   * @throws X if the work throws it
+   */
+  public <X extends Exception> void run(Lease lease, Work<X> work) throws SQLException, X {
+    call(lease, asCall(work));
+  }
+
+  /**
+   * Like {@link #call(String, Lease, Call)}, for work without a result.
+   *
+   * @param <X> the work's own checked exception
+   * @param resource the name to guard
+   * @param lease the lease under which the work runs
+   * @param work the statements
+   * @throws SQLException if the database reports an error
+   * @throws X if the work throws it
+   */
+  public <X extends Exception> void run(String resource, Lease lease, Work<X> work)
+      throws SQLException, X {
+    call(resource, lease, asCall(work));
+  }
+
+  /**
+   * Runs the work once, in a transaction that guards each of the lease's names as a resource. After
+   * any exception but {@code OutcomeUnknownException}, the transaction is rolled back. A failure
+   * after the commit is only logged.
+   *
+   * @param <T> the result's type
+   * @param <X> the work's own checked exception
+   * @param lease the lease under which the work runs
+   * @param work the statements
+   * @return the work's result, after the commit
+   * @throws StaleTokenException if a resource has seen a newer token
+   * @throws io.tenure.LeaseLostException if the lease has been lost or released
+   * @throws io.tenure.OutcomeUnknownException if the commit got no clear answer
+   * @throws IllegalStateException if this thread is already in a call on the same data source
+   * @throws SQLException if the database reports an error. After a deadlock or a serialization
+   *     failure, you can call again
+   * @throws X if the work throws it
+   */
+  public <T extends @Nullable Object, X extends Exception> T call(Lease lease, Call<T, X> work)
+      throws SQLException, X {
+    // With one order for all, two transactions cannot deadlock on the guard's rows.
+    List<String> names = Stream.of(lease.name().split(Contender.Terms.SEPARATOR)).sorted().toList();
+    return inTransaction(guarded(names, lease, work));
+  }
+
+  /**
+   * Like {@link #call(Lease, Call)}, but guards one resource instead of the lease's names. With a
+   * resource for each tenant, for example, the tenants' transactions can overlap. Every transaction
+   * on the same data has to name the same resource, with a lease of the same lock or election.
+   *
+   * @param <T> the result's type
+   * @param <X> the work's own checked exception
+   * @param resource the name to guard, 1 to 255 bytes in UTF-8, no control characters
+   * @param lease the lease under which the work runs
+   * @param work the statements
+   * @return the work's result, after the commit
+   * @throws IllegalArgumentException if the name is not allowed
+   * @throws SQLException if the database reports an error
+   * @throws X if the work throws it
+   */
+  public <T extends @Nullable Object, X extends Exception> T call(
+      String resource, Lease lease, Call<T, X> work) throws SQLException, X {
+    return inTransaction(guarded(List.of(resource), lease, work));
+  }
+
+  private static <X extends Exception> Call<Boolean, X> asCall(Work<X> work) {
+    return tx -> {
+      work.run(tx);
+      return true;
+    };
+  }
+
+  private <T extends @Nullable Object, X extends Exception> Call<T, X> guarded(
+      List<String> resources, Lease lease, Call<T, X> work) {
+    return tx -> {
+      admit(tx, resources, lease);
+      lease.ensureHeld(Duration.ZERO);
+      T result = work.call(tx);
+      lease.ensureHeld(Duration.ZERO);
+      // TRUNCATE or an error that the work has caught may have ended the first transaction.
+      admit(tx, resources, lease);
+      return result;
+    };
+  }
+
+  private void admit(Connection tx, List<String> resources, Lease lease) throws SQLException {
+    for (String resource : resources) {
+      guard.admit(tx, resource, lease.token());
+    }
+  }
+
+  private <T extends @Nullable Object, X extends Exception> T inTransaction(Call<T, X> work)
+      throws SQLException, X {
+    Set<DataSource> inUse = SOURCES_IN_USE.get();
+    if (!inUse.add(source)) {
+      throw new IllegalStateException(
+          "this thread is already in a guarded transaction of this data source, for which a second"
+              + " one could wait: pass the first one's connection on instead");
+    }
+    try (var transaction = new LimitedTransaction(source.getConnection(), idleLimit)) {
+      return transaction.call(work);
+    } finally {
+      inUse.remove(source);
+    }
+  }
+}
