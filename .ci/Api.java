@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.spi.ToolProvider;
@@ -41,8 +42,10 @@ final class Api {
       throw new IllegalArgumentException("only 'record' is allowed, not " + List.of(arguments));
     }
     List<String> lines = Files.readAllLines(RECORD);
+    List<String> compiled = readModules();
+    requireAllModules(lines, compiled);
     Map<String, String> recorded = byMeaning(lines);
-    Map<String, String> current = byMeaning(readModules());
+    Map<String, String> current = byMeaning(compiled);
 
     List<String> broken = new ArrayList<>();
     recorded.forEach(
@@ -78,6 +81,21 @@ final class Api {
     }
   }
 
+  /** The members of a module that is not built would otherwise count as deleted. */
+  private static void requireAllModules(List<String> recorded, List<String> compiled) {
+    Set<String> missing = new TreeSet<>();
+    recorded.forEach(line -> missing.add(moduleOf(line)));
+    compiled.forEach(line -> missing.remove(moduleOf(line)));
+    if (!missing.isEmpty()) {
+      System.out.println("Run 'mvn -Dlight compile' first. These modules are not built: " + missing);
+      System.exit(1);
+    }
+  }
+
+  private static String moduleOf(String line) {
+    return line.substring(0, line.indexOf(' '));
+  }
+
   /** Indexes declarations without modifiers, since an abstract method may become a default one. */
   private static Map<String, String> byMeaning(List<String> lines) {
     Map<String, String> byMeaning = new TreeMap<>();
@@ -103,9 +121,6 @@ final class Api {
               // Git leaves the build output behind when a module moves.
               .filter(path -> Files.exists(path.getParent().resolveSibling("pom.xml")))
               .toList();
-    }
-    if (modules.isEmpty()) {
-      throw new IllegalStateException("nothing is compiled here; build the project first");
     }
     List<String> lines = new ArrayList<>();
     for (Path classes : modules) {
