@@ -44,6 +44,26 @@ final class Entries {
       (SELECT pg_notify('tenure', gone.revision || ' ' || gone.queue) FROM tenure_entry
         WHERE queue = gone.queue AND revision > gone.revision LIMIT 1)""";
 
+  /**
+   * Like {@link #NOTIFY_WAITER}, but if a session removes its own entry from a lock, and the next
+   * entry is exclusive, only the client of that <i>heir</i> is notified. Nobody behind it can be
+   * granted, and nobody observes a lock.
+   *
+   * <p>All clients are notified if the heir's row is being changed, as when its session is ended
+   * without the queue's lock, because the waiter behind it may then be watching the removed entry.
+   * They are also notified for the session of an earlier version, which names no channel.
+   */
+  private static final String NOTIFY_HEIR =
+      """
+      (SELECT pg_notify(coalesce(
+        CASE WHEN heir.kind = 'w' AND heir.is_unchanged
+            AND gone.session = :session AND gone.queue LIKE '%%/lock/%%'
+          THEN (SELECT %s FROM tenure_session WHERE id = heir.session) END,
+        'tenure'), gone.revision || ' ' || gone.queue)
+      FROM (SELECT kind, session, xmax = '0' AS is_unchanged FROM tenure_entry
+        WHERE queue = gone.queue AND revision > gone.revision ORDER BY revision LIMIT 1) heir)"""
+          .formatted(Notifications.CHANNEL_OF_SESSION);
+
   private static final String ROWS =
       """
           SELECT queue, revision, id, kind, session, CASE WHEN :payloads THEN payload END
@@ -72,7 +92,7 @@ final class Entries {
           WHERE queue = n.queue AND revision = n.revision AND id = n.id FOR UPDATE SKIP LOCKED)
         FROM (SELECT each(:queues) queue, each(:revisions) revision, each(:ids) id) n))
       RETURNING queue, %s"""
-          .formatted(Sessions.STATE, NOTIFY_WAITER);
+          .formatted(Sessions.STATE, NOTIFY_HEIR);
 
   private static final Sql REMOVE_ALL = Sql.locked(LOCK, DELETE);
 

@@ -19,8 +19,26 @@ final class Notifications {
 
   private static final String NAME = "ApplicationName";
 
+  /** The SQL that reads the channel from a {@link #clientColumn}, or NULL if it has none. */
+  static final String CHANNEL_OF_SESSION = "substring(client FROM ' @(tenure_[0-9a-f]{8})$')";
+
+  private final String ownChannel;
   private volatile @Nullable Connection listening;
   private @Nullable String formerName;
+
+  Notifications(String candidate) {
+    this.ownChannel = channelOf(candidate);
+  }
+
+  /** Returns a client's own channel. If two clients share one, both are merely woken. */
+  static String channelOf(String candidate) {
+    return "tenure_%08x".formatted(candidate.hashCode());
+  }
+
+  /** Returns the value of {@code tenure_session.client}, which tells other clients the channel. */
+  static String clientColumn(String candidate) {
+    return candidate + " @" + channelOf(candidate);
+  }
 
   /**
    * Returns whether a connection is listening, so that {@link #stop} still has to be called. Any
@@ -39,7 +57,7 @@ final class Notifications {
       return false;
     }
     formerName = connection.getClientInfo(NAME);
-    execute(connection, "LISTEN tenure");
+    execute(connection, "LISTEN tenure; LISTEN " + ownChannel);
     listening = connection;
     connection.setClientInfo(NAME, LISTENER);
     return true;
@@ -47,7 +65,7 @@ final class Notifications {
 
   void stop(Connection connection) throws SQLException {
     if (listening == connection) {
-      execute(connection, "UNLISTEN tenure");
+      execute(connection, "UNLISTEN tenure; UNLISTEN " + ownChannel);
       connection.setClientInfo(NAME, formerName);
     }
     listening = null;

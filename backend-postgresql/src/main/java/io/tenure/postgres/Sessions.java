@@ -127,7 +127,7 @@ final class Sessions {
     Map<String, ?> values =
         Map.of(
             "client",
-            spec.candidate(),
+            Notifications.clientColumn(spec.candidate()),
             "ttl",
             spec.ttl().toMillis(),
             "regressed",

@@ -61,7 +61,7 @@ final class Watches {
   private final Set<Subscription> fresh = ConcurrentHashMap.newKeySet();
 
   private final AtomicBoolean running = new AtomicBoolean();
-  private final Notifications notifications = new Notifications();
+  private final Notifications notifications;
   private final RecentNotifications recent = new RecentNotifications();
   private final UnchangedEntries unchanged = new UnchangedEntries();
   private volatile boolean closed;
@@ -93,7 +93,9 @@ final class Watches {
       Expiry expiry,
       BooleanSupplier mayListen,
       PgpoolCheck pgpool,
-      Duration every) {
+      Duration every,
+      Notifications notifications) {
+    this.notifications = notifications;
     this.keeper = keeper;
     this.tables = tables;
     this.expiry = expiry;

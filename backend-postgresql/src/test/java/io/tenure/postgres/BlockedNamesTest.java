@@ -35,7 +35,7 @@ import org.postgresql.PGConnection;
 @Tag("safety")
 class BlockedNamesTest extends WithDatabase {
   private static final String TTL_OF_HOLDER =
-      "UPDATE tenure_session SET ttl_millis = 1000 WHERE client = 'c0'";
+      "UPDATE tenure_session SET ttl_millis = 1000 WHERE split_part(client, ' ', 1) = 'c0'";
 
   @AfterEach
   void heal() throws IOException {

@@ -94,7 +94,8 @@ class ExpiryTest extends WithDatabase {
             assertThat(successor).isCompleted();
           });
     }
-    database.await("SELECT count(*) = 0 FROM tenure_session WHERE client = 'frozen'");
+    database.await(
+        "SELECT count(*) = 0 FROM tenure_session WHERE split_part(client, ' ', 1) = 'frozen'");
   }
 
   /** As a job of cron does that does not wait. */

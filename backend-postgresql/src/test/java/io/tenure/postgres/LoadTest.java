@@ -48,6 +48,7 @@ class LoadTest extends WithDatabase {
     StoreConnection store = patient.store(url);
     try (Connection listener = Database.connect(url)) {
       Sql.single("LISTEN tenure").run(Database.db(listener), Map.of());
+      Sql.single("LISTEN " + Notifications.channelOf("raw")).run(Database.db(listener), Map.of());
       for (BiFunction<StoreSession, Entry, CompletionStage<?>> departure :
           List.<BiFunction<StoreSession, Entry, CompletionStage<?>>>of(
               StoreSession::remove,
@@ -187,7 +188,10 @@ class LoadTest extends WithDatabase {
     replica.leaderLatch("x").start();
     replica.election("x").observe(leader -> {});
     until("the replica is in the queue", () -> replica.health().waiting() == 1 && entries() == 11);
-    String beats = "SELECT beats FROM tenure_session WHERE client = '" + replica.candidate() + "'";
+    String beats =
+        "SELECT beats FROM tenure_session WHERE split_part(client, ' ', 1) = '"
+            + replica.candidate()
+            + "'";
     database.await("SELECT (" + beats + ") >= 2");
 
     long begunNanos = System.nanoTime();

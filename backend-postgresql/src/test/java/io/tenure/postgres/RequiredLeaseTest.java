@@ -250,7 +250,10 @@ class RequiredLeaseTest extends WithDatabase {
         answer(done);
       }
 
-      String beats = "SELECT beats FROM tenure_session WHERE client = '" + waiter.candidate() + "'";
+      String beats =
+          "SELECT beats FROM tenure_session WHERE split_part(client, ' ', 1) = '"
+              + waiter.candidate()
+              + "'";
       database.await("SELECT (" + beats + ") >= " + (database.number(beats) + 12));
       transaction.commit();
       answer(done);
