@@ -4,18 +4,14 @@ import io.tenure.CoordinationClient;
 import io.tenure.CoordinationException;
 import io.tenure.DistributedLock;
 import io.tenure.Lease;
-import io.tenure.internal.concurrent.CallbackThreads;
 import io.tenure.internal.recipe.lock.BatchLocks;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.warning.NoAnswerReports;
-import io.tenure.spi.DaemonThread;
 import io.tenure.spring.LockNotAcquiredException;
 import io.tenure.spring.WithLock;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -64,8 +60,7 @@ final class LockInterceptors {
     CallNames names =
         method.names().evaluate(invocation.getThis(), invocation.getArguments(), this::maxNames);
     if (method.result() == LockedMethod.Result.MONO) {
-      return LockedMono.of(
-          (ProxyMethodInvocation) invocation, method, names, this::awaitTurnAndRun);
+      return new LockedMono(this, client).outer((ProxyMethodInvocation) invocation, method, names);
     }
     return runLocked(method, names, invocation::proceed);
   }
@@ -117,7 +112,7 @@ final class LockInterceptors {
     }
   }
 
-  private void awaitTurn(LockedCall call, Turn turn) {
+  void awaitTurn(LockedCall call, Turn turn) {
     try {
       if (!turn.await(call.method.waitFor()).get()) {
         throw noTurn(call);
@@ -129,7 +124,7 @@ final class LockInterceptors {
     }
   }
 
-  private LockNotAcquiredException noTurn(LockedCall call) {
+  LockNotAcquiredException noTurn(LockedCall call) {
     return timeouts.create(call.borrowed(), call.method.waitFor(), Timeouts.Cause.SIBLING);
   }
 
@@ -159,109 +154,18 @@ final class LockInterceptors {
   }
 
   /** Returns the call's lock, which sets the flag if it gives up before the store has answered. */
-  private DistributedLock lock(LockedCall call, AtomicBoolean unanswered) {
+  DistributedLock lock(LockedCall call, AtomicBoolean unanswered) {
     DistributedLock lock = call.method.lock(client.get(), call.missing);
     return lock instanceof NoAnswerReports reports
         ? reports.onNoAnswer(() -> unanswered.set(true))
         : lock;
   }
 
-  private LockNotAcquiredException notAcquired(LockedCall call, boolean unanswered) {
+  LockNotAcquiredException notAcquired(LockedCall call, boolean unanswered) {
     return timeouts.create(
         call.missing,
         call.method.waitFor(),
         unanswered ? Timeouts.Cause.NO_ANSWER : Timeouts.Cause.HOLDER);
-  }
-
-  /**
-   * Continues a {@code Mono} that had to wait. Its code may block, so it must use neither the
-   * client's few callback threads nor the thread of a sibling or a timer.
-   */
-  private void resume(Runnable next) {
-    if (client.get() instanceof CallbackThreads callbacks) {
-      callbacks.runBlocking("@WithLock", next);
-    } else {
-      DaemonThread.of("tenure-locked-call", next).start();
-    }
-  }
-
-  /**
-   * Waits for a call's turn. Inside a blocking method it waits in the calling thread, which has
-   * that method's transaction and leases. Otherwise it does not block, and cancelling the result
-   * ends the wait.
-   */
-  private CompletableFuture<@Nullable Object> awaitTurnAndRun(
-      LockedCall call, LockedCall.Body body) {
-    Turn turn = call.turn.orElseThrow();
-    CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
-    if (call.mayBlockCaller) {
-      try {
-        awaitTurn(call, turn);
-      } catch (CoordinationException e) {
-        fail(call, result, e);
-        return result;
-      }
-    }
-    if (turn.hasBegun()) {
-      acquireAndRun(call, body, result);
-      return result;
-    }
-    CompletableFuture<Boolean> waiting = turn.await(call.method.waitFor()).copy();
-    result.whenComplete((value, error) -> waiting.complete(false));
-    waiting.thenAcceptAsync(
-        hasBegun -> {
-          if (hasBegun && !result.isDone()) {
-            acquireAndRun(call, body, result);
-          } else {
-            fail(call, result, noTurn(call));
-          }
-        },
-        this::resume);
-    return result;
-  }
-
-  private static void fail(LockedCall call, CompletableFuture<?> result, Throwable error) {
-    call.releaseAsync();
-    result.completeExceptionally(error);
-  }
-
-  private void run(
-      LockedCall call, LockedCall.Body body, CompletableFuture<@Nullable Object> result) {
-    call.runAsync(body, this::resume)
-        .whenComplete((value, failure) -> LockedCall.complete(result, value, failure));
-  }
-
-  /**
-   * Acquires the lock without blocking, and then runs the method. Cancelling the result before the
-   * grant withdraws the request.
-   */
-  private void acquireAndRun(
-      LockedCall call, LockedCall.Body body, CompletableFuture<@Nullable Object> result) {
-    if (call.missing.isEmpty()) {
-      run(call, body, result);
-      return;
-    }
-    CompletableFuture<Optional<Lease>> request;
-    AtomicBoolean unanswered = new AtomicBoolean();
-    try {
-      request = lock(call, unanswered).tryAcquireAsync(call.method.waitFor());
-    } catch (RuntimeException e) {
-      fail(call, result, e);
-      return;
-    }
-    result.whenComplete((value, error) -> request.cancel(false));
-    request.whenCompleteAsync(
-        (lease, error) -> {
-          if (error == null) {
-            lease.ifPresent(call::acquired);
-          }
-          if (error == null && lease.isPresent() && !result.isDone()) {
-            run(call, body, result);
-          } else {
-            fail(call, result, error == null ? notAcquired(call, unanswered.get()) : error);
-          }
-        },
-        this::resume);
   }
 
   @Nullable Object inner(LockedMethod method, MethodInvocation invocation) throws Throwable {

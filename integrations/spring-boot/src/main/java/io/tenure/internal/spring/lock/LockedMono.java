@@ -2,10 +2,16 @@ package io.tenure.internal.spring.lock;
 
 import static java.util.Objects.requireNonNull;
 
+import io.tenure.CoordinationClient;
+import io.tenure.CoordinationException;
 import io.tenure.Lease;
+import io.tenure.internal.concurrent.CallbackThreads;
+import io.tenure.spi.DaemonThread;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInvocation;
@@ -21,11 +27,12 @@ import reactor.util.context.ContextView;
  * such a method, because Reactor is optional.
  */
 final class LockedMono {
-  private LockedMono() {}
+  private final LockInterceptors locks;
+  private final Supplier<CoordinationClient> client;
 
-  /** Waits for the turn and the lock, and then runs the body. */
-  interface Starter {
-    CompletableFuture<@Nullable Object> start(LockedCall call, LockedCall.Body body);
+  LockedMono(LockInterceptors locks, Supplier<CoordinationClient> client) {
+    this.locks = locks;
+    this.client = client;
   }
 
   /** The locked calls that enclose a subscription, with the innermost last. */
@@ -62,8 +69,7 @@ final class LockedMono {
     }
   }
 
-  static Object of(
-      ProxyMethodInvocation invocation, LockedMethod method, CallNames names, Starter starter) {
+  Object outer(ProxyMethodInvocation invocation, LockedMethod method, CallNames names) {
     return Mono.deferContextual(
         context -> {
           Nesting outer = context.<Nesting>getOrEmpty(Nesting.class).orElse(new Nesting(List.of()));
@@ -72,8 +78,99 @@ final class LockedMono {
             warnAboutCallersTransaction(call.method, context);
           }
           Context inner = Context.of(context).put(Nesting.class, outer.with(call));
-          return Mono.fromFuture(starter.start(call, () -> subscribe(invocation, call, inner)));
+          return Mono.fromFuture(awaitTurnAndRun(call, () -> subscribe(invocation, call, inner)));
         });
+  }
+
+  /**
+   * Continues a {@code Mono} that had to wait. Its code may block, so it must use neither the
+   * client's few callback threads nor the thread of a sibling or a timer.
+   */
+  private void resume(Runnable next) {
+    if (client.get() instanceof CallbackThreads callbacks) {
+      callbacks.runBlocking("@WithLock", next);
+    } else {
+      DaemonThread.of("tenure-locked-call", next).start();
+    }
+  }
+
+  /**
+   * Waits for a call's turn. Inside a blocking method it waits in the calling thread, which has
+   * that method's transaction and leases. Otherwise it does not block, and cancelling the result
+   * ends the wait.
+   */
+  private CompletableFuture<@Nullable Object> awaitTurnAndRun(
+      LockedCall call, LockedCall.Body body) {
+    Turn turn = call.turn.orElseThrow();
+    CompletableFuture<@Nullable Object> result = new CompletableFuture<>();
+    if (call.mayBlockCaller) {
+      try {
+        locks.awaitTurn(call, turn);
+      } catch (CoordinationException e) {
+        fail(call, result, e);
+        return result;
+      }
+    }
+    if (turn.hasBegun()) {
+      acquireAndRun(call, body, result);
+      return result;
+    }
+    CompletableFuture<Boolean> waiting = turn.await(call.method.waitFor()).copy();
+    result.whenComplete((value, error) -> waiting.complete(false));
+    waiting.thenAcceptAsync(
+        hasBegun -> {
+          if (hasBegun && !result.isDone()) {
+            acquireAndRun(call, body, result);
+          } else {
+            fail(call, result, locks.noTurn(call));
+          }
+        },
+        this::resume);
+    return result;
+  }
+
+  private static void fail(LockedCall call, CompletableFuture<?> result, Throwable error) {
+    call.releaseAsync();
+    result.completeExceptionally(error);
+  }
+
+  private void run(
+      LockedCall call, LockedCall.Body body, CompletableFuture<@Nullable Object> result) {
+    call.runAsync(body, this::resume)
+        .whenComplete((value, failure) -> LockedCall.complete(result, value, failure));
+  }
+
+  /**
+   * Acquires the lock without blocking, and then runs the method. Cancelling the result before the
+   * grant withdraws the request.
+   */
+  private void acquireAndRun(
+      LockedCall call, LockedCall.Body body, CompletableFuture<@Nullable Object> result) {
+    if (call.missing.isEmpty()) {
+      run(call, body, result);
+      return;
+    }
+    CompletableFuture<Optional<Lease>> request;
+    AtomicBoolean unanswered = new AtomicBoolean();
+    try {
+      request = locks.lock(call, unanswered).tryAcquireAsync(call.method.waitFor());
+    } catch (RuntimeException e) {
+      fail(call, result, e);
+      return;
+    }
+    result.whenComplete((value, error) -> request.cancel(false));
+    request.whenCompleteAsync(
+        (lease, error) -> {
+          if (error == null) {
+            lease.ifPresent(call::acquired);
+          }
+          if (error == null && lease.isPresent() && !result.isDone()) {
+            run(call, body, result);
+          } else {
+            fail(call, result, error == null ? locks.notAcquired(call, unanswered.get()) : error);
+          }
+        },
+        this::resume);
   }
 
   private static CompletableFuture<?> subscribe(
