@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
  * Once a call with an exclusive lease has returned, its reads are {@linkplain io.tenure.fencing
  * sealed}, except on H2 at SERIALIZABLE. The holders of a shared lock do not shut each other out.
  *
- * <p><b>Only the statements on {@code tx} are guarded.</b> Each call is a transaction of its own,
- * so in a transaction of Spring or JTA, use a guard's {@code admit} instead. On MySQL, MariaDB and
- * H2, DDL and {@code TRUNCATE} commit. The second admission still refuses the rows that a former
- * holder writes afterwards, but cannot undo a second such statement, or what that one has
- * committed. Use {@code DELETE}.
+ * <p><b>Only the statements on {@code tx} are guarded.</b> Each call commits its connection, even
+ * one that belongs to a transaction of Spring or JTA, so use a guard's {@code admit} there instead.
+ * Set the isolation level on the data source. On MySQL, MariaDB and H2, DDL and {@code TRUNCATE}
+ * commit. The second admission still refuses the rows that a former holder writes afterwards, but
+ * cannot undo a second such statement, or what that one has committed. Use {@code DELETE}.
  *
  * <p>This class uses the rows of {@link JdbcFencingGuard}. If you move a program from that guard,
  * keep its table and its resource's name, so that old and new replicas fence each other.
@@ -132,8 +132,9 @@ public final class GuardedDatabase {
    *
    * <p>On PostgreSQL under Linux, the transaction also gets this limit as its {@code
    * tcp_user_timeout}, and a {@code client_connection_check_interval} of one second, unless they
-   * are set already. On MySQL and MariaDB, a client that freezes while it receives a large result
-   * is subject to the server's {@code net_write_timeout}.
+   * are set already. None of them ends a client that freezes in the middle of sending a batch or a
+   * {@code COPY}. On MySQL and MariaDB, a client that freezes while it receives a large result is
+   * subject to the server's {@code net_write_timeout}.
    *
    * @param limit from one second to 24 days; 15 seconds by default
    * @return the copy

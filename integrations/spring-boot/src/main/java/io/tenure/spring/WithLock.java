@@ -73,6 +73,10 @@ public @interface WithLock {
    * fences the elements. Each distinct text of a longer or an empty list leaves a row in the
    * guard's table.
    *
+   * <p>If the outer calls hold all elements of a list of up to 15, a nested call takes no lock, and
+   * its lease is named after one element. With a longer list, it still needs the lock on the text,
+   * and can deadlock with another call for that list until {@link #waitFor} has passed.
+   *
    * @return 1 to 16 names
    */
   String[] name();

@@ -31,6 +31,7 @@ class Orders {
 
   private void admit(Lease lease) {
     jdbc.execute("SET LOCAL idle_in_transaction_session_timeout = '15s'");
+    jdbc.execute("SET LOCAL tcp_user_timeout = '15s'");
     guard.admit(lease);
   }
 }

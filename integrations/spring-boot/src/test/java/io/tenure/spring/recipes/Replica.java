@@ -38,7 +38,7 @@ final class Replica implements AutoCloseable {
     GuardedDatabase database = GuardedDatabase.using(source).withIdleLimit(idleLimit).createTable();
     JdbcTemplate jdbc =
         new JdbcTemplate(source) {
-          /** Only the line that the guide marks as PostgreSQL's comes here. */
+          /** Only the lines that the guide marks as PostgreSQL's come here. */
           @Override
           public void execute(String sql) {
             if (url.contains("postgresql")) {

@@ -10,7 +10,10 @@ import io.tenure.spi.Ticker;
 import io.tenure.spring.WithLock;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -140,9 +143,10 @@ public final class LockedCall {
   public Lease lease() {
     if (skipsText) {
       // Guards and claims accept only a lease with one name, which the text's would have been.
-      SortedMap<String, Lease> fenced = leases();
-      String name = fenced.firstKey();
-      return new LeasePart(requireNonNull(fenced.get(name)), List.of(name));
+      // An outer call may already have written with the newest token.
+      Map.Entry<String, Lease> newest =
+          Collections.max(leases().entrySet(), Comparator.comparing(it -> it.getValue().token()));
+      return new LeasePart(newest.getValue(), List.of(newest.getKey()));
     }
     String first = shown.stream().filter(missing::contains).findFirst().orElse(shown.get(0));
     Hold hold = requireNonNull(holds.get(first));

@@ -244,6 +244,22 @@ class BatchTest {
   }
 
   @Test
+  void aNestedCallThatSkipsItsTextGetsTheNewestTokenOfItsElements() {
+    withH2
+        .withPropertyValues("tenure.store=memory:")
+        .run(
+            context -> {
+              Accounts accounts = context.getBean(Accounts.class);
+              Callable<?> check =
+                  () ->
+                      assertThat(accounts.fenced(List.of(1, 2), CurrentLease::get).token())
+                          .isEqualTo(CurrentLease.get().token());
+              accounts.fenced(1, () -> accounts.fenced(2, check));
+              accounts.fenced(2, () -> accounts.fenced(1, check));
+            });
+  }
+
+  @Test
   void aBatchThatTheStoreDoesNotTakeRunsAndIsReportedOnce() {
     Backend real = InMemoryBackend.create();
     Object limited =
