@@ -12,7 +12,7 @@ tests:
       - eval_time: 20m
         alertname: TenureNoLeader
         exp_alerts:
-          - exp_labels: {election: reports, job: billing}
+          - exp_labels: {election: reports, job: billing, severity: critical}
             exp_annotations:
               summary: Nobody leads reports.
   - name: two applications use the same election name
@@ -51,7 +51,7 @@ tests:
       - eval_time: 5m
         alertname: TenureTwoLeaders
         exp_alerts:
-          - exp_labels: {election: reports, job: billing}
+          - exp_labels: {election: reports, job: billing, severity: critical}
             exp_annotations:
               summary: Several replicas lead reports, so compare their store and namespace.
   - name: a job stays overdue through a failover
@@ -68,13 +68,13 @@ tests:
       - eval_time: 41m
         alertname: TenureJobOverdue
         exp_alerts:
-          - exp_labels: {election: reports, job: billing}
+          - exp_labels: {election: reports, job: billing, severity: warning}
             exp_annotations:
               summary: The run of reports has not finished 30 minutes after its due time.
       - eval_time: 60m
         alertname: TenureJobOverdue
         exp_alerts:
-          - exp_labels: {election: reports, job: billing}
+          - exp_labels: {election: reports, job: billing, severity: warning}
             exp_annotations:
               summary: The run of reports has not finished 30 minutes after its due time.
   - name: a paused job is not overdue
@@ -97,7 +97,7 @@ tests:
       - eval_time: 5m
         alertname: TenureJobGivenUp
         exp_alerts:
-          - exp_labels: {election: reports, job: billing}
+          - exp_labels: {election: reports, job: billing, severity: warning}
             exp_annotations:
               summary: A run of reports was given up.
   - name: the store is unavailable and leases are lost
@@ -113,19 +113,19 @@ tests:
       - eval_time: 5m
         alertname: TenureDown
         exp_alerts:
-          - exp_labels: {job: billing}
+          - exp_labels: {job: billing, severity: critical}
             exp_annotations:
               summary: The client cannot use the store. Its health says why.
       - eval_time: 5m
         alertname: TenureLeasesLost
         exp_alerts:
-          - exp_labels: {job: billing, reason: EXPIRED}
+          - exp_labels: {job: billing, reason: EXPIRED, severity: warning}
             exp_annotations:
               summary: The client keeps losing leases, with the reason EXPIRED.
       - eval_time: 5m
         alertname: TenureTaskProblem
         exp_alerts:
-          - exp_labels: {job: billing, event: TaskStuck}
+          - exp_labels: {job: billing, event: TaskStuck, severity: warning}
             exp_annotations:
               summary: A task has reported TaskStuck.
   - name: one lost lease raises no alert, but a second one does
@@ -140,6 +140,44 @@ tests:
       - eval_time: 32m
         alertname: TenureLeasesLost
         exp_alerts:
-          - exp_labels: {job: billing, reason: EXPIRED}
+          - exp_labels: {job: billing, reason: EXPIRED, severity: warning}
             exp_annotations:
               summary: The client keeps losing leases, with the reason EXPIRED.
+  - name: staging does not hide production
+    interval: 1m
+    input_series:
+      - series: 'tenure_leading{election="reports",job="billing",namespace="staging"}'
+        values: 1x30
+      - series: 'tenure_leading{election="reports",job="billing",namespace="production"}'
+        values: 1x10 0x20
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: TenureTwoLeaders
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: TenureNoLeader
+        exp_alerts:
+          - exp_labels: {election: reports, job: billing, namespace: production, severity: critical}
+            exp_annotations:
+              summary: Nobody leads reports.
+  - name: a run was given up under a clock that was a day ahead
+    interval: 1m
+    input_series:
+      - series: 'tenure_job_last_given_up_seconds{election="reports",job="billing"}'
+        values: 86400x90
+    alert_rule_test:
+      - eval_time: 90m
+        alertname: TenureJobGivenUp
+        exp_alerts: []
+  - name: a lease has leaked before the first scrape
+    interval: 1m
+    input_series:
+      - series: 'tenure_problems_total{event="LeaseLeaked",job="billing"}'
+        values: 1x90
+    alert_rule_test:
+      - eval_time: 90m
+        alertname: TenureLeaseLeaked
+        exp_alerts:
+          - exp_labels: {job: billing, event: LeaseLeaked, severity: warning}
+            exp_annotations:
+              summary: A lease was never closed, so its lock may be stuck. The log names the lock.

@@ -14,7 +14,7 @@ import java.util.Optional;
  * later versions may add kinds.
  *
  * <p>For a job with {@linkplain JobBuilder#scheduleEach keys}, every event carries the job's name.
- * {@link Planned} describes all keys together.
+ * {@link Planned} and {@link LastGivenUp} describe all keys together.
  *
  * <p>The logger {@code io.tenure.SingletonTask} writes {@link RunOverran}, {@link RecordsLost},
  * {@link RunsDropped}, {@link KeyVanished} and {@link KeyStuck} at WARN. It sums up the lines of
@@ -48,6 +48,15 @@ public interface JobEvent {
   record Planned(
       String name, Optional<Instant> lastSuccess, Optional<Instant> nextDue, boolean paused)
       implements JobEvent {}
+
+  /**
+   * The job's {@linkplain JobDetails#lastFailure last failure} is a run that was given up, in any
+   * replica. Each new leader repeats this event, so do not count it.
+   *
+   * @param name the job's name
+   * @param ended when the run's last recorded attempt ended, or else when the run was given up
+   */
+  record LastGivenUp(String name, Instant ended) implements JobEvent {}
 
   /**
    * An attempt of a job without a {@linkplain JobBuilder#timeLimit time limit} takes so long that

@@ -106,15 +106,16 @@ final class ClientGauges {
                 "tenure.leading", tags.and("election", name), it -> isLeading(it, name) ? 1 : 0));
   }
 
-  /**
-   * Updates a job's gauges from a {@link JobEvent.Planned} event, unless this process no longer
-   * leads the job.
-   */
+  /** Updates a job's gauges from an event, unless this process no longer leads the job. */
   synchronized void update(CoordinationClient source, JobEvent event) {
     if (source == client
         && event instanceof JobEvent.Planned plan
         && isLeading(source, plan.name())) {
       jobs.show(plan);
+    } else if (source == client
+        && event instanceof JobEvent.LastGivenUp last
+        && isLeading(source, last.name())) {
+      jobs.show(last);
     }
   }
 

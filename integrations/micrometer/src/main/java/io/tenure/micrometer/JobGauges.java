@@ -3,6 +3,7 @@ package io.tenure.micrometer;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
+import io.tenure.JobEvent.LastGivenUp;
 import io.tenure.JobEvent.Planned;
 import java.time.Instant;
 import java.util.List;
@@ -22,6 +23,7 @@ final class JobGauges {
   private final MeterRegistry registry;
   private final Tags tags;
   private final Map<String, Planned> plans = new ConcurrentHashMap<>();
+  private final Map<String, Instant> givenUp = new ConcurrentHashMap<>();
   private final Map<String, List<Gauge>> gauges = new ConcurrentHashMap<>();
 
   JobGauges(MeterRegistry registry, Tags tags) {
@@ -37,8 +39,17 @@ final class JobGauges {
             List.of(
                 register(
                     "tenure.job.last.success", name, "seconds", it -> seconds(it.lastSuccess())),
+                register(
+                    "tenure.job.last.given.up",
+                    name,
+                    "seconds",
+                    it -> seconds(Optional.ofNullable(givenUp.get(name)))),
                 register("tenure.job.next.due", name, "seconds", it -> seconds(it.nextDue())),
                 register("tenure.job.paused", name, null, it -> it.paused() ? 1 : 0)));
+  }
+
+  void show(LastGivenUp run) {
+    givenUp.put(run.name(), run.ended());
   }
 
   private Gauge register(
@@ -57,6 +68,7 @@ final class JobGauges {
 
   void retainAll(Set<String> led) {
     plans.keySet().retainAll(led);
+    givenUp.keySet().retainAll(led);
     for (String job : List.copyOf(gauges.keySet())) {
       if (!led.contains(job)) {
         Optional.ofNullable(gauges.remove(job)).ifPresent(own -> own.forEach(registry::remove));

@@ -40,12 +40,12 @@ class MetricsGuideTest {
   private static final Path GUIDES = Path.of("..", "..", "docs", "guides");
   private static final Pattern ROW =
       Pattern.compile("(?m)^\\| `(tenure[.a-z]+)` \\| (\\w+) \\|([^|]*)\\|");
-  private static final Pattern ALERT = Pattern.compile("(?s)expr: (.*?)\n +(?:for|annotations):");
+  private static final Pattern ALERT = Pattern.compile("(?s)expr: (.*?)\n +(?:for|labels):");
   private static final Pattern SERIES = Pattern.compile("tenure_\\w+");
   private static final Pattern LABELS = Pattern.compile("by \\(([^)]*)\\)|\\{(\\w+)[=!]");
 
   /** Labels that Prometheus or a histogram adds. */
-  private static final Set<String> ADDED = Set.of("instance", "le", "job");
+  private static final Set<String> ADDED = Set.of("instance", "le", "job", "namespace");
 
   private final CoordinationClient client = CoordinationClient.create(InMemoryBackend.create());
 
@@ -141,7 +141,7 @@ class MetricsGuideTest {
     ALERT
         .matcher(Files.readString(GUIDES.resolve("alerts.yml")))
         .results()
-        .forEach(alert -> queries.add(alert.group(1).strip()));
+        .forEach(alert -> queries.addAll(List.of(alert.group(1).strip().split("\\sor\\s"))));
     assertThat(queries).hasSizeGreaterThan(4);
     return queries;
   }

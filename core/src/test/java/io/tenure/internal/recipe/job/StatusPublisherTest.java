@@ -53,6 +53,24 @@ class StatusPublisherTest extends JobFixture {
   }
 
   @Test
+  void eachLeaderAnnouncesOnceThatTheLastFailureWasGivenUp() {
+    work = FAIL;
+    CoordinationClient first = replica("a");
+    passUntil(at(1));
+    assertThat(events(JobEvent.LastGivenUp.class)).isEmpty();
+    passUntil(at(30));
+    work = SUCCEED;
+    passUntil(at(61));
+    first.close();
+
+    replica("b");
+
+    assertThat(events(JobEvent.LastGivenUp.class))
+        .hasSize(2)
+        .containsOnly(new JobEvent.LastGivenUp(JOB, at(10)));
+  }
+
+  @Test
   void aNewLeaderKeepsTheLastRunAndTheLastSuccess() throws InterruptedException {
     CoordinationClient first = replica("a");
     passUntil(at(1));

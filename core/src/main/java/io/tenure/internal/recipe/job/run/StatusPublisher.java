@@ -53,6 +53,7 @@ public final class StatusPublisher {
   private Optional<Stored> stored = Optional.empty();
 
   private Optional<JobEvent> announced = Optional.empty();
+  private Optional<JobRun> announcedFailure = Optional.empty();
   private Duration longestSuccess = Duration.ZERO;
   private boolean isIndexed;
   private boolean hasWarned;
@@ -107,6 +108,13 @@ public final class StatusPublisher {
     if (!announced.equals(Optional.of(event))) {
       announced = Optional.of(event);
       context.events.emit(event);
+    }
+    if (!announcedFailure.equals(record.lastFailure())) {
+      announcedFailure = record.lastFailure();
+      announcedFailure
+          .filter(run -> run.outcome() == JobRun.Outcome.GIVEN_UP)
+          .map(run -> new JobEvent.LastGivenUp(id.name(), run.started().plus(run.duration())))
+          .ifPresent(context.events::emit);
     }
   }
 
