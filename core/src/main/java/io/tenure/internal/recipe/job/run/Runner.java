@@ -221,12 +221,15 @@ public final class Runner {
     JobId id = scope.id();
     return new Wait.ClockBehind(
         ("the schedule of %s has run up to %s, but this host's clock is at %s, so one of the"
-                + " clocks is wrong; if it was that of an earlier leader, run 'tenure job reset',"
+                + " clocks is wrong; if this one is right, run %s,"
                 + " or delete the cell '%s'")
             .formatted(
                 id.key().isEmpty() ? "'" + id.name() + "'" : id,
                 progress.latest(),
                 now,
+                id.key().isEmpty()
+                    ? "'tenure job reset'"
+                    : "'tenure job reset --for' with each such key",
                 id.cell(CellKind.PROGRESS)));
   }
 
