@@ -284,7 +284,8 @@ public interface Jobs {
    * Deletes everything that is stored about a retired job.
    *
    * @param name the job's name
-   * @throws IllegalStateException if a replica still schedules the job
+   * @throws IllegalStateException if a replica still schedules the job, or the store still has the
+   *     entry of a dead one
    * @throws InterruptedException if the thread is interrupted
    */
   void remove(String name) throws InterruptedException;

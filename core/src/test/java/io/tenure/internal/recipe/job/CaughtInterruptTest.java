@@ -4,12 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import java.time.Duration;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Work that returns normally after a shutdown has interrupted it. */
 class CaughtInterruptTest extends JobFixture {
-  @Test
-  void theRunIsMarkedAndNotRepeated() throws Exception {
+  @BeforeEach
+  void catchInterrupts() {
     work =
         (lease, due) -> {
           try {
@@ -18,6 +19,26 @@ class CaughtInterruptTest extends JobFixture {
             // Many jobs only log their exceptions.
           }
         };
+  }
+
+  @Test
+  void aLeaderThatHasLostItsLeaseSaysThatTheRunMayBeRepeated() {
+    replica("one");
+    replica("two");
+    passUntil(at(1));
+    store.endSessionAt(0);
+    passUntil(at(2));
+
+    assertThat(starts).containsExactly(NOON, NOON);
+    assertThat(log("WARN", "returned normally"))
+        .singleElement()
+        .asString()
+        .contains("may repeat")
+        .doesNotContain("not repeated");
+  }
+
+  @Test
+  void theRunIsMarkedAndNotRepeated() throws Exception {
     CoordinationClient one = replica("one");
     passUntil(at(1));
     one.close();

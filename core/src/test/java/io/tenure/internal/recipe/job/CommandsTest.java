@@ -17,7 +17,9 @@ class CommandsTest extends JobFixture {
   void aRemovedJobLeavesNothingBehindNotEvenItsPause() throws InterruptedException {
     CoordinationClient first = replica("a");
     jobs.pause(JOB);
-    assertThatThrownBy(() -> jobs.remove(JOB)).hasMessageContaining("while a replica schedules it");
+    assertThatThrownBy(() -> jobs.remove(JOB))
+        .hasMessageContainingAll(
+            "while a replica schedules it", "tenure revoke election/reports --token N --force");
     first.close();
     assertThat(jobs.list()).extracting(JobStatus::name).containsExactly(JOB);
 

@@ -136,11 +136,11 @@ public final class Attempt {
 
   /**
    * Treats a normal return after an interrupt as a success, and warns about it. The work may have
-   * finished, so it must not be repeated.
+   * finished, so Tenure tries not to repeat it.
    */
   private JobRun cutShort() {
     String line =
-        "%s: %s returned normally after the end of the term had interrupted it, so it counts as succeeded and is not repeated, although it may be unfinished. %sLet work that stops early throw an exception"
+        "%s: %s returned normally after the end of the term had interrupted it, so it counts as succeeded, although it may be unfinished. If this replica can no longer record that, the next leader may repeat the run. %sLet work that stops early throw an exception"
             .formatted(
                 id,
                 run,
