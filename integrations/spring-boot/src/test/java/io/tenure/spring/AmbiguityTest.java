@@ -11,10 +11,12 @@ import io.tenure.internal.spring.SetupFailureAnalyzer;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
+import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** Applications that have two of something. */
@@ -127,6 +129,29 @@ class AmbiguityTest {
                     () ->
                         assertThat(health(context))
                             .contains("election 'reports' has two latches of this client")));
+  }
+
+  static class Listening extends Job {
+    @Override
+    @EventListener(ApplicationReadyEvent.class)
+    @LeaderScheduled(name = "reports", every = "1s")
+    void run() {}
+  }
+
+  static class ListeningUnderALock extends Listening {
+    @Override
+    @WithLock(name = "rates", waitFor = "1m")
+    public void run() {}
+  }
+
+  @Test
+  void aJobThatListensForEventsIsAProblemUnlessItIsLocked() {
+    application
+        .withBean(Listening.class)
+        .run(context -> assertThat(health(context)).contains("is also an @EventListener"));
+    application
+        .withBean(ListeningUnderALock.class)
+        .run(context -> assertThat(health(context)).doesNotContain("@EventListener"));
   }
 
   static class Twice extends Job {

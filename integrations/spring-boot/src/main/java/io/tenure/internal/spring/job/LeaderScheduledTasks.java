@@ -12,6 +12,7 @@ import io.tenure.internal.spring.SetupMistakes;
 import io.tenure.spi.ClientLog;
 import io.tenure.spring.LeaderOnly;
 import io.tenure.spring.LeaderScheduled;
+import io.tenure.spring.WithLock;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -42,6 +43,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.EmbeddedValueResolverAware;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.ContextStartedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -192,6 +194,12 @@ public final class LeaderScheduledTasks
     if (!AnnotatedElementUtils.getMergedRepeatableAnnotations(method, Scheduled.class).isEmpty()) {
       mistakes.warn(
           method + " is also @Scheduled, which runs it in every replica: remove that annotation");
+    }
+    if (AnnotatedElementUtils.hasAnnotation(method, EventListener.class)
+        && !AnnotatedElementUtils.hasAnnotation(method, WithLock.class)) {
+      mistakes.warn(
+          method
+              + " is also an @EventListener, which runs it without a lock in every replica that gets the event: for a run at startup, let a separate listener for ApplicationReadyEvent call Jobs.runNow if the job is enabled");
     }
     ScheduledMethod job =
         ScheduledMethod.of(
