@@ -7,7 +7,10 @@ import io.tenure.internal.spring.KnownBeans;
 import io.tenure.spi.Backend;
 import io.tenure.spi.Scheduler;
 import java.time.Instant;
+import java.time.InstantSource;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -18,6 +21,12 @@ import org.springframework.context.ApplicationContext;
 public final class MemoryStore implements BeanPostProcessor, SmartInitializingSingleton {
   public static final String ADVICE =
       "for a single process set tenure.store=memory: in a profile that production does not use";
+
+  /**
+   * The cached contexts of tests may share a database, whose guard compares their tokens. They do
+   * not share a store, because only one of them would then run each job.
+   */
+  private static final AtomicLong REVISION_IN_TESTS = new AtomicLong();
 
   private final ApplicationContext context;
   private volatile boolean isChosen;
@@ -33,7 +42,11 @@ public final class MemoryStore implements BeanPostProcessor, SmartInitializingSi
   public Backend backend() {
     isChosen = true;
     chooseTokens();
-    var clock = new RevisionClock(() -> followsClock ? Instant.now() : Instant.EPOCH);
+    InstantSource small =
+        context.containsBean(TestStores.MARKER)
+            ? () -> Instant.EPOCH.plus(REVISION_IN_TESTS.incrementAndGet(), ChronoUnit.MICROS)
+            : InstantSource.fixed(Instant.EPOCH);
+    var clock = new RevisionClock(() -> followsClock ? Instant.now() : small.instant());
     return InMemoryBackend.on(InMemoryStore.create(clock, Scheduler.create("tenure-memory-store")));
   }
 
@@ -84,7 +97,7 @@ public final class MemoryStore implements BeanPostProcessor, SmartInitializingSi
     return sharedStore()
         .filter(any -> !context.containsBean(TestStores.MARKER))
         .map(
-            "tenure.store is memory:, so every replica leads and gets every lock, although the application's %s could keep the leases: move the setting to a profile that production does not use, or set tenure.single-process=true if there is never a second replica"
+            "tenure.store is memory:, so every replica leads and gets every lock, although the application's %s could keep the leases: move the setting to a profile that production does not use, or set tenure.single-process=true if there is never a second replica and nothing is fenced"
                 ::formatted);
   }
 

@@ -138,6 +138,21 @@ class MemoryStoreTest {
   }
 
   @Test
+  void theContextsOfTestsShareTheirTokensButNotTheirLocks() {
+    ApplicationContextRunner test = application.withBean(TestStores.MARKER, String.class, () -> "");
+    test.run(
+        cached -> {
+          CoordinationClient client = cached.getBean(CoordinationClient.class);
+          try (Lease before = client.lock("a").acquire()) {
+            long other = start(test).token();
+            try (Lease after = client.lock("b").acquire()) {
+              assertThat(other).isStrictlyBetween(before.token().value(), after.token().value());
+            }
+          }
+        });
+  }
+
+  @Test
   void tokensGrowWhileTheClockStandsStill() {
     var clock = new RevisionClock(Clock.fixed(Instant.ofEpochSecond(1), ZoneOffset.UTC));
     Backend backend = InMemoryBackend.on(InMemoryStore.create(clock, Scheduler.create("store")));
