@@ -1,5 +1,6 @@
 package io.tenure.internal.spring.lock;
 
+import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -8,7 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.KotlinDetector;
 import org.springframework.util.ObjectUtils;
+import org.springframework.util.ReflectionUtils;
 
 /** Turns the value of an expression into the texts that lock names are made of. */
 final class NameValues {
@@ -69,11 +72,25 @@ final class NameValues {
           "the text of %s, a %s, contains a hash code, which may differ between equal values and between replicas: name a field of the value instead"
               .formatted(expression, value.getClass().getTypeName()));
     }
+    if (unboxedText(value).filter(unboxed -> !unboxed.equals(text)).isPresent()) {
+      warnings.accept(
+          "%s has the value class %s in its boxed form, as in a list or a nullable parameter, whose text differs from that of a plain parameter, so equal values can get different locks: let its toString() return the text of its value"
+              .formatted(expression, value.getClass().getTypeName()));
+    }
     Optional<String> stable =
         text.startsWith(value.getClass().getName() + "@") && HASHED.matcher(text).find()
             ? FieldText.of(value)
             : Optional.empty();
     return stable.map(second -> List.of(text, second)).orElse(List.of(text));
+  }
+
+  /** Returns the text of what Kotlin passes in place of an instance of a value class. */
+  private static Optional<String> unboxedText(Object value) {
+    return Optional.of(value.getClass())
+        .filter(KotlinDetector::isInlineClass)
+        .map(type -> ReflectionUtils.findMethod(type, "unbox-impl"))
+        .filter(Method::trySetAccessible)
+        .map(unbox -> String.valueOf(ReflectionUtils.invokeMethod(unbox, value)));
   }
 
   private IllegalArgumentException withoutText(Object value) {
