@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ManualTest {
   /** Matches a call at the start of a line, in a crontab, in a systemd unit, or within a text. */
   private static final Pattern CALL =
-      Pattern.compile("(?m)(?:^|^\\$ |\\* |=/usr/local/bin/|<\\(|`)tenure ([a-z-][^`)\\n]*)");
+      Pattern.compile("(?m)(?:^|^\\$ |\\* |=/usr/local/bin/|<\\(|`)tenure ([a-z-][^`)|\\n]*)");
 
   @TempDir private static Path directory;
   private static StoreServer redis;
