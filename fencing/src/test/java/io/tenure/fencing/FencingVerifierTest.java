@@ -201,7 +201,8 @@ class FencingVerifierTest {
                 + " so writes with this token are refused. If this lease is still held,"
                 + " another lock, election or application may use the same resource name:"
                 + " rename one of them. If none does, the"
-                + " store was replaced or has lost data: see 'After a restore' in docs/guides/operations.md\","
+                + " store was replaced or has lost data, as the memory store does at every restart:"
+                + " see 'After a restore' in docs/guides/operations.md\","
                 + "\"expectedToken\":\"12\"}");
   }
 
