@@ -207,7 +207,7 @@ final class Agent implements AutoCloseable {
     send(requests, call, Request.READ, what, read)
         .thenAccept(
             reply -> {
-              if (!isAgentsFault(reply) && !search.hasEnded()) {
+              if (!ErrorMapper.isAgentsFault(reply) && !search.hasEnded()) {
                 List<Call> pending = List.copyOf(calls);
                 pending.forEach(Call::setAside);
                 addresses.prefer(route);
@@ -275,9 +275,15 @@ final class Agent implements AutoCloseable {
    * Switches to another agent, if there is more than one, and returns whether it switched. Pending
    * blocking queries are cancelled and sent again, because the failed agent may be waiting for an
    * unreachable server and might never answer them.
+   *
+   * <p>The agent's name also moves on to its next IP address. That alone cancels no queries,
+   * because the servers keep cancelled ones open, and a rate limit would multiply them.
    */
   private boolean switchAgent(Call failed) {
     escapedKeys.forget(failed.address());
+    if (!failed.isAside() && !failed.isAborted()) {
+      failed.route().leave();
+    }
     boolean left = !failed.isAside() && addresses.failed(failed.address(), failed.ageNanos());
     if (left) {
       abortWaits(wait -> wait.address().equals(failed.address()));
@@ -308,7 +314,7 @@ final class Agent implements AutoCloseable {
       if (reply.status() == TOO_MANY_CONNECTIONS) {
         dedicatedQueries.onFailure();
       }
-      if (isAgentsFault(reply)) {
+      if (ErrorMapper.isAgentsFault(reply)) {
         switchAgent(call);
       } else if (!call.isAside()) {
         search.answered();
@@ -325,16 +331,6 @@ final class Agent implements AutoCloseable {
     } finally {
       calls.remove(call);
     }
-  }
-
-  /**
-   * Returns whether another agent may be able to serve the request. Status 429 means that this
-   * agent has reached a limit. A 5xx status usually means that the agent has no leader, or that a
-   * proxy cannot reach the agent.
-   */
-  private static boolean isAgentsFault(Reply reply) {
-    return reply.status() == TOO_MANY_CONNECTIONS
-        || (reply.status() >= 500 && !ErrorMapper.isKeyRefused(reply));
   }
 
   /**

@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses among the IP addresses of one agent's name, which may stand for all servers. Requests use
- * one IP address until it is silent, accepts no connection, or is no longer in DNS. The name is
- * looked up only for a new connection. This class is thread-safe.
+ * one IP address until a request to it fails, or it is no longer in DNS. The name is looked up only
+ * for a new connection. This class is thread-safe.
  */
 final class AgentHost {
   private final URI address;
@@ -99,7 +99,7 @@ final class AgentHost {
     }
 
     /**
-     * Moves on from this route's silent IP address, unless another request has done so already.
+     * Moves on from this route's failed IP address, unless another request has done so already.
      *
      * @return true if another IP address is used from now on
      */

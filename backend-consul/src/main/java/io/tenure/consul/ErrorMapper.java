@@ -42,6 +42,26 @@ final class ErrorMapper {
         : new StoreException(outcome(request, reply), message);
   }
 
+  /**
+   * Returns whether another agent may be able to serve the request. Status 429 means that this
+   * agent has reached a limit. A 5xx status usually means that the agent has no leader, or that a
+   * proxy cannot reach the agent. But healthy agents also refuse some requests with status 500.
+   */
+  static boolean isAgentsFault(Reply reply) {
+    return reply.status() == 429 || (reply.status() >= 500 && !isExpected(reply));
+  }
+
+  private static boolean isExpected(Reply reply) {
+    return SessionNode.isMissing(reply)
+        || isKeyRefused(reply)
+        || isTtlRefused(reply)
+        || isDenied(reply.body());
+  }
+
+  private static boolean isTtlRefused(Reply reply) {
+    return reply.body().contains("Invalid Session TTL");
+  }
+
   /** Returns whether the agent rejected a key's name. It does so with status 400 or 500. */
   static boolean isKeyRefused(Reply reply) {
     return !reply.isOk() && reply.body().contains("invalid key name");
@@ -97,9 +117,7 @@ final class ErrorMapper {
 
   private static Outcome outcome(Request request, Reply reply) {
     int status = reply.status();
-    if (isDenied(reply.body())
-        || needsServerAgent(reply)
-        || reply.body().contains("Invalid Session TTL")) {
+    if (isDenied(reply.body()) || needsServerAgent(reply) || isTtlRefused(reply)) {
       return Outcome.REFUSED;
     }
     // These errors mean that the request was not applied: a server without a leader has not

@@ -4,6 +4,7 @@ import io.tenure.consul.AgentHost.Route;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.http.HttpClientConnection;
@@ -12,6 +13,7 @@ import org.apache.http.HttpInetConnection;
 import org.apache.http.client.protocol.HttpClientContext;
 import org.apache.http.config.Registry;
 import org.apache.http.config.SocketConfig;
+import org.apache.http.conn.ConnectTimeoutException;
 import org.apache.http.conn.ManagedHttpClientConnection;
 import org.apache.http.conn.socket.ConnectionSocketFactory;
 import org.apache.http.impl.conn.DefaultHttpClientConnectionOperator;
@@ -72,10 +74,24 @@ final class RoutedConnections extends PoolingHttpClientConnectionManager {
         HttpContext context)
         throws IOException {
       Route route = (Route) context.getAttribute(ROUTE);
-      new DefaultHttpClientConnectionOperator(
-              schemes, null, name -> route.order(InetAddress.getAllByName(name)))
-          .connect(connection, host, local, timeoutMillis, config, context);
-      Optional.ofNullable(connection.getRemoteAddress()).ifPresent(route::connected);
+      InetAddress[] ips =
+          host.getAddress() != null
+              ? new InetAddress[] {host.getAddress()}
+              : route.order(InetAddress.getAllByName(host.getHostName()));
+      // HttpClient's own loop gives up at an address whose network is unreachable.
+      for (int i = 0; i < ips.length; i++) {
+        InetAddress[] one = {ips[i]};
+        try {
+          new DefaultHttpClientConnectionOperator(schemes, null, name -> one)
+              .connect(connection, host, local, timeoutMillis, config, context);
+          Optional.ofNullable(connection.getRemoteAddress()).ifPresent(route::connected);
+          return;
+        } catch (SocketException | ConnectTimeoutException e) {
+          if (i == ips.length - 1) {
+            throw e;
+          }
+        }
+      }
     }
   }
 }

@@ -58,6 +58,23 @@ class ErrorMapperTest {
         .hasMessageContaining(Integer.toString(status));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "429, slow down, true",
+    "500, No known Consul servers, true",
+    "502, Bad Gateway, true",
+    "403, Permission denied, false",
+    "500, rpc error making call: Permission denied, false",
+    "500, Invalid Session TTL '5000000000', false",
+    "500, Missing node registration, false",
+    "500, invalid key name, false"
+  })
+  void anAgentIsLeftOnlyIfAnotherOneMayDoBetter(int status, String body, boolean isLeft) {
+    Reply reply = new Reply(URI.create("http://a:1"), status, body, OptionalLong.empty());
+
+    assertThat(ErrorMapper.isAgentsFault(reply)).isEqualTo(isLeft);
+  }
+
   static Stream<Arguments> failures() throws Exception {
     return Stream.of(
         Arguments.of(new ConnectException("refused"), Outcome.NOT_DONE, Outcome.NOT_DONE),

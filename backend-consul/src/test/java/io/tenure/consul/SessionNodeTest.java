@@ -8,6 +8,7 @@ import io.tenure.consul.FakeAgent.Answer;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The node to which a session belongs, and with which it ends. */
@@ -38,6 +39,17 @@ class SessionNodeTest extends ConsulTest {
 
     assertThat(outcome(first.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
     assertThat(nodeOf(session(backend))).isEqualTo(SessionNode.of("tenure"));
+  }
+
+  @Test
+  void anAgentThatMissesTheNodeHasNotFailed() throws Exception {
+    FakeAgent other =
+        closeLater(FakeAgent.answering(new Answer(500, "No known Consul servers", Map.of())));
+    String agents = SharedServer.get().url() + "," + other.url();
+
+    StoreSession first = session(started(ConsulBackend.builder(agents).root(namespace), TTL));
+
+    assertThat(nodeOf(first)).isEqualTo(SessionNode.of(namespace));
   }
 
   @Test

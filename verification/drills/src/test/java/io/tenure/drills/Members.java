@@ -29,6 +29,7 @@ final class Members implements AutoCloseable {
   private final AtomicReference<InetAddress> first = new AtomicReference<>();
   private volatile InetAddress latest;
   private volatile Predicate<InetAddress> isSilent = member -> false;
+  private volatile Predicate<InetAddress> hangsUp = member -> false;
   private volatile Duration delay = Duration.ZERO;
   private volatile CompletableFuture<?> awake = CompletableFuture.completedFuture(true);
 
@@ -71,6 +72,16 @@ final class Members implements AutoCloseable {
     isSilent = latest::equals;
   }
 
+  /** Lets whichever member gets the first connection hang up at every request. */
+  void breakFirst() {
+    hangsUp = member -> member.equals(first.get());
+  }
+
+  /** Lets the member that has got the latest request hang up at every further one. */
+  void breakLatest() {
+    hangsUp = latest::equals;
+  }
+
   /** Silences the present connections, while new ones work. */
   void forgetConnections() {
     forgotten.addAll(clients);
@@ -98,7 +109,10 @@ final class Members implements AutoCloseable {
     do {
       length = from.getInputStream().read(buffer);
       awake.join();
-      if (!isSilent.test(client.getLocalAddress()) && !forgotten.contains(client)) {
+      if (hangsUp.test(client.getLocalAddress())) {
+        from.close();
+        to.close();
+      } else if (!isSilent.test(client.getLocalAddress()) && !forgotten.contains(client)) {
         byte[] bytes = Arrays.copyOf(buffer, Math.max(0, length));
         if (isRequest && length > 0) {
           latest = client.getLocalAddress();

@@ -31,14 +31,23 @@ record SilentMemberClient(String address, int serverPort, Duration ttl) {
   /** Each resolves to one member. */
   static final List<String> LIST = List.of("one.test", "two.test", "three.test");
 
+  /** Resolves to an address for which there is no route, and then to one member. */
+  static final String PARTLY_UNREACHABLE = "partly.test";
+
   enum Situation {
     FIRST_CALL_WITH_A_LIST,
     FIRST_CALL_WITH_ONE_NAME,
     FIRST_CALL_TO_A_SLOW_MEMBER,
+    FIRST_CALL_TO_A_BROKEN_MEMBER_OF_A_LIST,
+    FIRST_CALL_TO_A_BROKEN_MEMBER_OF_A_NAME,
+    FIRST_WRITE_BESIDE_AN_UNREACHABLE_ADDRESS,
     LEASE_WITH_A_LIST,
     LEASE_WITH_ONE_NAME,
     LEASE_BEHIND_ONE_ADDRESS,
     LEASE_ON_A_SLOW_SERVER,
+    LEASE_ON_A_BROKEN_MEMBER_OF_A_LIST,
+    LEASE_ON_A_BROKEN_MEMBER_OF_A_NAME,
+    LEASE_BESIDE_AN_UNREACHABLE_ADDRESS,
     WRITE_DURING_A_STALL
   }
 
@@ -67,7 +76,13 @@ record SilentMemberClient(String address, int serverPort, Duration ttl) {
   private String outcome(Situation situation) {
     List<String> hosts =
         switch (situation) {
-          case FIRST_CALL_WITH_ONE_NAME, LEASE_WITH_ONE_NAME -> List.of(NAME);
+          case FIRST_CALL_WITH_ONE_NAME,
+              FIRST_CALL_TO_A_BROKEN_MEMBER_OF_A_NAME,
+              LEASE_WITH_ONE_NAME,
+              LEASE_ON_A_BROKEN_MEMBER_OF_A_NAME ->
+              List.of(NAME);
+          case FIRST_WRITE_BESIDE_AN_UNREACHABLE_ADDRESS, LEASE_BESIDE_AN_UNREACHABLE_ADDRESS ->
+              List.of(PARTLY_UNREACHABLE);
           case LEASE_BEHIND_ONE_ADDRESS, LEASE_ON_A_SLOW_SERVER, WRITE_DURING_A_STALL ->
               LIST.subList(0, 1);
           default -> LIST;
@@ -78,8 +93,15 @@ record SilentMemberClient(String address, int serverPort, Duration ttl) {
       switch (situation) {
         case FIRST_CALL_WITH_A_LIST, FIRST_CALL_WITH_ONE_NAME -> members.silenceFirst();
         case FIRST_CALL_TO_A_SLOW_MEMBER -> members.wakeOnlyFirstAfter(ttl.dividedBy(5));
+        case FIRST_CALL_TO_A_BROKEN_MEMBER_OF_A_LIST, FIRST_CALL_TO_A_BROKEN_MEMBER_OF_A_NAME ->
+            members.breakFirst();
+        case FIRST_WRITE_BESIDE_AN_UNREACHABLE_ADDRESS ->
+            client.cells().compareAndSwap(name, Expected.absent(), new byte[1]);
         case LEASE_WITH_A_LIST, LEASE_WITH_ONE_NAME -> hold(client, name, members::silenceLatest);
-        case LEASE_BEHIND_ONE_ADDRESS -> hold(client, name, members::forgetConnections);
+        case LEASE_ON_A_BROKEN_MEMBER_OF_A_LIST, LEASE_ON_A_BROKEN_MEMBER_OF_A_NAME ->
+            hold(client, name, members::breakLatest);
+        case LEASE_BEHIND_ONE_ADDRESS, LEASE_BESIDE_AN_UNREACHABLE_ADDRESS ->
+            hold(client, name, members::forgetConnections);
         case LEASE_ON_A_SLOW_SERVER ->
             hold(client, name, () -> members.answerAfter(ttl.dividedBy(8)));
         case WRITE_DURING_A_STALL -> writeDuringAStall(client, members);

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * One silent member of etcd, ZooKeeper or Consul costs no lease, and no new client's first call.
+ * One member of etcd, ZooKeeper or Consul that is silent or fails at once costs no lease, and no
+ * new client's first call.
  */
 @NeedsSystem(linux = true)
 final class SilentMemberTest {
@@ -69,7 +70,13 @@ final class SilentMemberTest {
     @Tag("full")
     void aFirstCallGetsItsLock() throws Exception {
       assertWorks(
-          setup, address, Situation.FIRST_CALL_WITH_A_LIST, Situation.FIRST_CALL_WITH_ONE_NAME);
+          setup,
+          address,
+          Situation.FIRST_CALL_WITH_A_LIST,
+          Situation.FIRST_CALL_WITH_ONE_NAME,
+          Situation.FIRST_CALL_TO_A_BROKEN_MEMBER_OF_A_LIST,
+          Situation.FIRST_CALL_TO_A_BROKEN_MEMBER_OF_A_NAME,
+          Situation.FIRST_WRITE_BESIDE_AN_UNREACHABLE_ADDRESS);
     }
 
     @Test
@@ -117,6 +124,9 @@ final class SilentMemberTest {
                 + " "
                 + SilentMemberClient.NAME);
       }
+      // Linux reports an unreachable network for TCP to the broadcast address of loopback.
+      lines.add("127.255.255.255 " + SilentMemberClient.PARTLY_UNREACHABLE);
+      lines.add(Members.IPS.get(0) + " " + SilentMemberClient.PARTLY_UNREACHABLE);
       return Files.write(directory.resolve("hosts"), lines);
     }
   }
