@@ -178,8 +178,20 @@ final class Connection implements AutoCloseable {
         });
   }
 
-  /** Asks another member through a new client, which takes over if it has the first answer. */
+  /**
+   * Asks another member through a new client, which takes over if it has the first answer. The
+   * present member gets the same probe, because a probe would beat any read that waits for a slow
+   * login.
+   */
   private void probe(ServerSearch during, int step) {
+    channel()
+        .thenCompose(present -> present.isServed(root, timeout))
+        .thenAccept(
+            isServed -> {
+              if (isServed) {
+                during.answered();
+              }
+            });
     int nextNumber = number() + step;
     Transport next = source.orElseThrow().client(nextNumber);
     if (!keep(next)) {
