@@ -110,15 +110,20 @@ public final class AttemptLease implements Lease {
 
   /**
    * Without keys, the views of a term are equal, so that work can recognize a new term by its
-   * lease.
+   * lease. A view that has ended equals only itself, so that work which has kept it takes the next
+   * one.
    */
   @Override
   public boolean equals(@Nullable Object other) {
     return this == other
         || (other instanceof AttemptLease view
             && term == view.term
-            && key.isEmpty()
-            && view.key.isEmpty());
+            && standsForTerm()
+            && view.standsForTerm());
+  }
+
+  private boolean standsForTerm() {
+    return key.isEmpty() && end.isEmpty();
   }
 
   @Override

@@ -11,7 +11,9 @@ import io.tenure.LeaseLostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -20,6 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AttemptLeaseTest extends KeysFixture {
   private final List<Lease> leases = new ArrayList<>();
   private final List<Boolean> firstWasHeld = new ArrayList<>();
+  private boolean swallowsInterrupt;
 
   private CoordinationClient start(boolean hasKeys) {
     settings = job -> job.timeLimit(MINUTE.multipliedBy(2));
@@ -33,7 +36,13 @@ class AttemptLeaseTest extends KeysFixture {
     leases.add(lease);
     firstWasHeld.add(leases.get(0).isHeld());
     if (leases.size() == 1) {
-      take(HOUR).run(lease, due);
+      try {
+        take(HOUR).run(lease, due);
+      } catch (InterruptedException e) {
+        if (!swallowsInterrupt) {
+          throw e;
+        }
+      }
     }
   }
 
@@ -44,7 +53,36 @@ class AttemptLeaseTest extends KeysFixture {
     passUntil(at(30));
 
     assertThatOnlyTheFirstLeaseHasEnded(client);
-    assertThat(leases.stream().distinct()).hasSize(hasKeys ? 2 : 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anAttemptThatSwallowsTheInterruptOfItsTimeLimitLosesItsLeaseToo(boolean hasKeys) {
+    swallowsInterrupt = true;
+    CoordinationClient client = start(hasKeys);
+    passUntil(at(30));
+
+    assertThatOnlyTheFirstLeaseHasEnded(client);
+  }
+
+  @Test
+  void anEndedLeaseEqualsOnlyItselfAndStaysInItsSet() {
+    start(false);
+    passUntil(at(1));
+    Set<Lease> known = new HashSet<>(leases);
+    passUntil(at(61));
+
+    assertThat(leases).map(known::contains).containsExactly(true, false, false);
+    assertThat(leases.get(0)).isNotEqualTo(leases.get(1));
+    assertThat(leases.get(1)).isEqualTo(leases.get(2)).hasSameHashCodeAs(leases.get(2));
+  }
+
+  @Test
+  void theLeasesOfAKeysAttemptsDiffer() {
+    start(true);
+    passUntil(at(61));
+
+    assertThat(leases).hasSize(3).doesNotHaveDuplicates();
   }
 
   @ParameterizedTest
