@@ -204,9 +204,9 @@ public interface SingletonTask extends AutoCloseable {
    * its own thread and its own entry in the store, but all shards share the client's session. The
    * owner of shard 3 of 16 is the leader of the election {@code <name>/16/3}.
    *
-   * <p>If a replica leaves or crashes within three TTLs of joining, those that joined after it get
-   * no further shards until they are three TTLs old, unless one of them is the oldest replica. This
-   * guards against a crash loop, and lasts for ten minutes.
+   * <p>If two replicas leave or crash within three TTLs of joining, those that joined after both
+   * get no further shards until they are three TTLs old, unless one of them is the oldest replica.
+   * This guards against a crash loop, and lasts for ten minutes.
    *
    * @param latch an unstarted latch that serves only as a template and is never started. It
    *     provides the task's name, and the drain time and loss policy of each shard. While its

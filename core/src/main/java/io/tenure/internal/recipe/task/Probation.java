@@ -14,14 +14,18 @@ import java.util.concurrent.TimeUnit;
  * Finds the members of a sharded task that may be the next start of a replica in a crash loop. Each
  * crash would leave that replica's shards idle for a TTL.
  *
- * <p>A member is <i>young</i> for three TTLs. After a young member has vanished, the young members
- * that joined after it are on probation. Every member keeps this record, because it may become the
- * planner. It knows the ages only of those that joined after itself, so a planner is never on
- * probation. Members are identified as in {@link ShardTable}. Only the lane may use this class.
+ * <p>A member is <i>young</i> for three TTLs. After two young members have vanished, the young
+ * members that joined after both are on probation. Every member keeps this record, because it may
+ * become the planner. It knows the ages only of those that joined after itself, so a planner is
+ * never on probation. Members are identified as in {@link ShardTable}. Only the lane may use this
+ * class.
  */
 final class Probation {
   private static final int YOUNG_TTLS = 3;
   private static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(10);
+
+  /** One short-lived member is no loop, because a restart or a cancelled deployment has one too. */
+  private static final int LOOP_LENGTH = 2;
 
   private final long youngNanos;
   private final Map<Long, Long> joinedAtNanos = new HashMap<>();
@@ -53,7 +57,7 @@ final class Probation {
         });
     joinedAtNanos.keySet().retainAll(later);
     vanishedAtNanos.values().removeIf(atNanos -> nowNanos - atNanos >= MEMORY_NANOS);
-    young.keySet().removeIf(member -> vanishedAtNanos.lowerKey(member) == null);
+    young.keySet().removeIf(member -> vanishedAtNanos.headMap(member).size() < LOOP_LENGTH);
     return young;
   }
 }

@@ -17,45 +17,53 @@ class ProbationTest {
   }
 
   @Test
-  void onlyThoseThatJoinedAfterAShortLivedMemberWaitUntilTheyAreThreeTtlsOld() {
-    assertThat(at(0, 2L, 3L, 4L)).isEmpty();
-    assertThat(at(5, 2L, 3L, 4L, 5L)).isEmpty();
+  void onlyThoseThatJoinedAfterTwoShortLivedMembersWaitUntilTheyAreThreeTtlsOld() {
+    assertThat(at(0, 2L, 3L, 4L, 5L)).isEmpty();
+    assertThat(at(5, 2L, 3L, 4L, 5L, 6L)).isEmpty();
 
-    assertThat(at(29, 2L, 3L, 5L, 6L)).containsOnly(5L, 6L);
-    assertThat(at(35, 2L, 3L, 5L, 6L)).containsOnly(6L);
+    assertThat(at(29, 2L, 4L, 6L, 7L)).containsOnly(6L, 7L);
+    assertThat(at(35, 2L, 4L, 6L, 7L)).containsOnly(7L);
+  }
+
+  @Test
+  void oneShortLivedMemberIsNoLoop() {
+    at(0, 2L, 3L);
+
+    assertThat(at(1, 2L, 4L)).isEmpty();
   }
 
   @Test
   void membersThatAreOldOrOfUnknownAgeMayVanish() {
-    at(0, 1L, 2L, 3L);
+    at(0, 0L, 1L, 2L, 3L, 4L);
 
-    assertThat(at(1, 2L, 3L, 4L)).isEmpty();
-    assertThat(at(30, 2L, 4L, 5L)).isEmpty();
+    assertThat(at(1, 2L, 3L, 4L, 5L)).isEmpty();
+    assertThat(at(30, 2L, 5L, 6L)).isEmpty();
   }
 
   @Test
   void aShortLivedMemberIsForgottenAfterTenMinutes() {
     at(0, 2L, 3L);
-    at(1, 2L);
+    at(1, 2L, 4L);
+    at(2, 2L);
 
-    assertThat(at(600, 2L, 4L)).containsOnly(4L);
-    assertThat(at(601, 2L, 4L, 5L)).isEmpty();
+    assertThat(at(600, 2L, 5L)).containsOnly(5L);
+    assertThat(at(601, 2L, 5L, 6L)).isEmpty();
   }
 
   @Test
   void anOutageAfterWhichAllMembersRejoinIsNoCrash() {
-    at(0, 2L, 3L);
-    own = 4;
+    at(0, 2L, 3L, 4L);
+    own = 5;
 
-    assertThat(at(20, 4L, 5L)).isEmpty();
+    assertThat(at(20, 5L, 6L, 7L)).isEmpty();
   }
 
   @Test
   void aMemberIsNeverOnItsOwnProbation() {
-    at(0, 2L, 3L);
-    at(1, 2L, 4L);
-    own = 4;
+    at(0, 2L, 3L, 4L);
+    at(1, 2L, 5L);
+    own = 5;
 
-    assertThat(at(2, 4L, 5L)).containsOnly(5L);
+    assertThat(at(2, 5L, 6L)).containsOnly(6L);
   }
 }

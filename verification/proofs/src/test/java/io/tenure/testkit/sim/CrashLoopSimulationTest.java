@@ -31,6 +31,7 @@ class CrashLoopSimulationTest {
   void aReplicaOnProbationRunsAllShardsOnceItIsThePlanner() {
     simulate(
         fleet -> {
+          fleet.replaceAt(2, 3);
           fleet.replaceAt(5, 3);
           fleet.expectAt(10, 4, 4, 4);
           fleet.at(11, fleet.slot(0)::stop);
@@ -41,10 +42,12 @@ class CrashLoopSimulationTest {
   }
 
   @Test
-  void aStartAndARollingUpdateBalanceAtOnce() {
+  void aStartOneEarlyRestartAndARollingUpdateBalanceAtOnce() {
     simulate(
         fleet -> {
           fleet.expectAt(4, 3, 3, 3, 3);
+          fleet.replaceAt(5, 3);
+          fleet.expectAt(8, 3, 3, 3, 3);
           for (int slot = 0; slot < 4; slot++) {
             fleet.replaceAt(60 + 5 * slot, slot);
             fleet.expectAt(63 + 5 * slot, 3, 3, 3, 3);
