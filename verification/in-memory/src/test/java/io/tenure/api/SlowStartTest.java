@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -63,6 +64,29 @@ class SlowStartTest implements LeadershipListener {
     return subscription;
   }
 
+  private long problems() {
+    return client.health().problems().stream().filter(it -> it.contains("may still run")).count();
+  }
+
+  /**
+   * Returns once a listener that ignores interrupts is in {@code elected}. The result ends that
+   * call.
+   */
+  private Runnable startStubborn() {
+    Semaphore called = new Semaphore(0);
+    Semaphore finished = new Semaphore(0);
+    latch.addListener(
+        new LeadershipListener() {
+          @Override
+          public void elected(Lease lease) {
+            called.release();
+            finished.acquireUninterruptibly();
+          }
+        });
+    Eventually.until("the call", called::tryAcquire);
+    return finished::release;
+  }
+
   @AfterEach
   void end() {
     mayReturn.countDown();
@@ -70,16 +94,29 @@ class SlowStartTest implements LeadershipListener {
   }
 
   @Test
-  void closingTheLatchInterruptsOnlyThatCallAndReportsIt() throws Exception {
+  void closingTheLatchInterruptsOnlyThatCall() throws Exception {
     start();
 
     latch.close();
 
     starter.get().join();
     assertThat(seen).containsExactly("interrupted");
-    Eventually.until(
-        "the report",
-        () -> client.health().problems().stream().anyMatch(it -> it.contains("may still run")));
+    Eventually.until("the end of the problem", () -> problems() == 0);
+  }
+
+  @Test
+  void eachListenerIsAProblemUntilItsCallHasReturned() {
+    latch.start();
+    Runnable endFirst = startStubborn();
+    Runnable endSecond = startStubborn();
+
+    latch.close();
+
+    Eventually.until("both problems", () -> problems() == 2);
+    endFirst.run();
+    Eventually.until("one problem", () -> problems() == 1);
+    endSecond.run();
+    Eventually.until("no problem", () -> problems() == 0);
   }
 
   @Test
@@ -91,6 +128,7 @@ class SlowStartTest implements LeadershipListener {
     starter.get().join();
     assertThat(seen).startsWith("interrupted").doesNotContain("the next task is interrupted");
     Eventually.until("the end of the latch", () -> client.latches().isEmpty());
+    Eventually.until("the end of the problem", () -> problems() == 0);
   }
 
   @Test

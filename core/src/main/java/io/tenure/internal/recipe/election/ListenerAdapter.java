@@ -22,6 +22,7 @@ final class ListenerAdapter implements TermListener {
 
   private final LeadershipListener listener;
   private final String what;
+  private final String problemKey;
   private final Problems problems;
   private final Dispatcher.Serial serial;
   private final Lane lane;
@@ -34,6 +35,8 @@ final class ListenerAdapter implements TermListener {
   ListenerAdapter(QueueContext context, QueuedLatch latch, LeadershipListener listener) {
     this.listener = listener;
     this.what = "listener of election '" + latch.name() + "'";
+    // An election can have several listeners, and none may clear the problem of another.
+    this.problemKey = what + " " + System.identityHashCode(this);
     this.problems = context.problems;
     this.lane = context.lane;
     this.serial = context.dispatcher.serial(latch, what, () -> lane.execute(this::giveUpExiting));
@@ -41,16 +44,19 @@ final class ListenerAdapter implements TermListener {
 
   @Override
   public void elected(HeldLease lease) {
-    serial.execute(() -> start.run(() -> listener.elected(lease)));
+    after(() -> start.run(() -> listener.elected(lease)));
   }
 
-  /** Interrupts a call of {@code elected} for which closing has stopped waiting. */
+  /**
+   * Interrupts a call of {@code elected} for which closing has stopped waiting. That is a problem
+   * until the listener's last call has returned.
+   */
   void interruptStart() {
     if (!exiting && start.interrupt()) {
       String sentence =
           "the %s was still in elected() when closing stopped waiting, and was interrupted; what it has started may still run beside the next leader, so return from elected() sooner, or raise drainWithin"
               .formatted(what);
-      problems.report(what, sentence);
+      problems.report(problemKey, sentence);
       log.warn("{}", sentence);
     }
   }
@@ -62,7 +68,7 @@ final class ListenerAdapter implements TermListener {
 
   @Override
   public void ended(HeldLease lease, Optional<LossReason> loss) {
-    serial.execute(
+    after(
         () -> {
           if (loss.isPresent()) {
             listener.lost(lease, loss.get());
@@ -114,6 +120,9 @@ final class ListenerAdapter implements TermListener {
 
   private void over(Runnable call) {
     CompletableFuture<Void> done = expected.remove(call);
+    if (expected.isEmpty()) {
+      problems.clear(problemKey);
+    }
     if (done != null) {
       done.complete(null);
     }
