@@ -13,18 +13,12 @@ import java.util.stream.Stream;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.context.ApplicationContext;
-import org.springframework.util.ClassUtils;
 
 /**
  * Spring Boot's connection details for Redis. They are read by reflection, because Spring Boot 3
  * and 4 have the same getters in different types.
  */
 public final class RedisDetails {
-  private static final List<String> TYPES =
-      List.of(
-          "org.springframework.boot.data.redis.autoconfigure.DataRedisConnectionDetails",
-          "org.springframework.boot.autoconfigure.data.redis.RedisConnectionDetails");
-
   private final Object details;
   private final Optional<String> url;
 
@@ -38,16 +32,8 @@ public final class RedisDetails {
    * default, each replica could find its own server and lead.
    */
   public static Optional<RedisDetails> of(ApplicationContext context) {
-    ClassLoader loader = context.getClassLoader();
-    return TYPES.stream()
-        .filter(type -> ClassUtils.isPresent(type, loader))
-        .<Object>flatMap(
-            type ->
-                Stream.ofNullable(
-                    context
-                        .getBeanProvider(ClassUtils.resolveClassName(type, loader))
-                        .getIfUnique()))
-        .findFirst()
+    return StoreProperties.REDIS
+        .details(context)
         .flatMap(details -> configured(details, Binder.get(context.getEnvironment())));
   }
 
@@ -62,10 +48,7 @@ public final class RedisDetails {
   }
 
   private static Optional<RedisDetails> configured(Object details, Binder properties) {
-    if (!details
-        .getClass()
-        .getName()
-        .matches("org\\.springframework\\.boot\\..*\\.Properties\\w+")) {
+    if (!StoreProperties.readsProperties(details)) {
       return Optional.of(new RedisDetails(details, Optional.empty()));
     }
     Optional<String> url = property(properties, "url");
