@@ -141,14 +141,14 @@ final class Proof {
   }
 
   /**
-   * Returns how long a connection may be silent. Leaving it fails the requests under way, so they
-   * get their whole timeout, unless the leases would then have too little time for a new
-   * connection.
+   * Returns how long a connection may be silent. Leaving it fails all requests under way, however
+   * young they are, and the new connection takes time too, which can cost the leases if the server
+   * has only paused. So the client stays for as long as the leases can afford, which grows with the
+   * TTL.
    */
-  private long patienceNanos() {
+  long patienceNanos() {
     long leftNanos = ledger.validityNanos(clock.getAsLong()) - safetyMargin.toNanos();
-    long affordableNanos = Math.min(requestTimeout.toNanos(), leftNanos * 3 / 5);
-    return Math.max(sessionTimeout.toNanos() / 4, affordableNanos);
+    return Math.max(sessionTimeout.toNanos() / 4, leftNanos * 3 / 5);
   }
 
   private void leave(long now) {

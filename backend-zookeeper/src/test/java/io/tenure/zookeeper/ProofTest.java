@@ -37,4 +37,19 @@ class ProofTest extends StoreTest {
     assertThat(slowHeartbeat(proof)).isLessThanOrEqualTo(LONG_TIMEOUT.minusSeconds(25));
     assertThat(slowHeartbeat(proof)).isEqualTo(LONG_TIMEOUT.minusSeconds(30));
   }
+
+  @Test
+  void aLongTtlLetsAConnectionBeSilentForMuchLongerThanARequest() {
+    Connection connection = closeLater(connections(server.connectString())).newest();
+    Handle handle = answer(connection.handle());
+    long connectedAt = connection.provedAt(handle).orElseThrow();
+    Proof proof =
+        new Proof(
+            connection, handle, new SessionTerms(spec(LONG_TIMEOUT), TICK), () -> connectedAt);
+    proof.end();
+    answer(proof.open(connectedAt));
+
+    assertThat(Duration.ofNanos(proof.patienceNanos()))
+        .isBetween(LONG_TIMEOUT.dividedBy(2), LONG_TIMEOUT.multipliedBy(3).dividedBy(5));
+  }
 }
