@@ -384,7 +384,7 @@ public final class StoreJobs implements Jobs {
                     + id
                     + " cannot be removed while a replica schedules "
                     + (key.isEmpty()
-                        ? "it, or a dead one is still in its election; if 'tenure status' says that the replicas seem dead, run 'tenure revoke election/%s --token N --force' for each of them"
+                        ? "it, or a dead one is still in its election; if 'tenure status' says that the replicas seem dead, run 'tenure revoke election/%s --token N --force' for each token that 'tenure show election/%<s' lists"
                             .formatted(name)
                         : "the job; a key's records are deleted seven days after it has vanished"));
           }
