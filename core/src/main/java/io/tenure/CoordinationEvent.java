@@ -105,7 +105,7 @@ public sealed interface CoordinationEvent {
 
   /**
    * A leader has begun to resign. Its tasks and listeners have up to the {@linkplain
-   * LeaderLatch#drainWithin drain time} to stop, and then the lease is released.
+   * LeaderLatch#drainWithin drain time} to stop, and then the lease ends.
    *
    * <p>The event is logged at DEBUG.
    *
@@ -232,8 +232,9 @@ public sealed interface CoordinationEvent {
   record TaskStuck(String name, FencingToken token) implements CoordinationEvent {}
 
   /**
-   * A singleton task or listener did not stop within the drain time, and the lease was released
-   * while it was still running: only the fencing token protects the data now.
+   * A singleton task or listener did not stop within the {@linkplain LeaderLatch#drainWithin drain
+   * time}, and the lease was lost or released while it was still running: only the fencing token
+   * protects the data now.
    *
    * <p>The event is logged at WARN.
    *

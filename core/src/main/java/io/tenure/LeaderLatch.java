@@ -17,6 +17,7 @@ import java.util.function.IntSupplier;
  *     Lease lease = latch.await();
  *     while (lease.isHeld()) {
  *       writeNextReport(lease.token());
+ *       Thread.sleep(100);
  *     }
  *   }
  * }
@@ -138,8 +139,8 @@ public interface LeaderLatch extends AutoCloseable {
 
   /**
    * Ends the current term in an orderly way, and joins the end of the queue again. Listeners and
-   * tasks have up to the {@linkplain #drainWithin drain time} to stop before the lease is released.
-   * Does nothing if this candidate does not lead.
+   * tasks have up to the {@linkplain #drainWithin drain time} to stop before the lease ends. Does
+   * nothing if this candidate does not lead.
    *
    * <p>If the application ends three terms in a row within a second each, by resigning or by
    * closing the lease, the latch pauses for up to two seconds before it rejoins. It warns once, and
@@ -174,6 +175,12 @@ public interface LeaderLatch extends AutoCloseable {
    * Returns an unstarted latch for the same election with a different drain time. The drain time is
    * how long a leader that resigns or closes waits for its listeners and tasks to stop before it
    * releases the lease. The default is 10 seconds.
+   *
+   * <p>If that time runs out after {@link #resign()}, a change of {@link #fitness} or the move of a
+   * shard, the lease is lost with {@link LossReason#AT_MOST_ELAPSED}. The next leader then waits
+   * until the work has returned, for at most the safety margin, and the loss policy acts only if
+   * the work still runs. If the session has less than that margin left, the policy acts at once.
+   * Closing, and a drain time of zero, release the lease even if the work still runs.
    *
    * @param bound the drain time
    * @return the latch

@@ -35,8 +35,9 @@ public interface LeadershipListener {
 
   /**
    * Called when the term is about to end in an orderly way, while the lease is still held. Stop the
-   * work here. The lease is released when every listener has returned from this call, or after the
-   * drain time.
+   * work here. The lease is released when every listener has returned from this call. If that takes
+   * longer than the {@linkplain LeaderLatch#drainWithin drain time}, the lease ends all the same,
+   * and {@link #lost} may follow instead of {@link #released}.
    *
    * @param lease the term's lease
    */

@@ -10,7 +10,8 @@ import static java.util.Objects.requireNonNull;
  * }</pre>
  *
  * <p>The policy acts at the moment the loss is noticed, before any listener runs, and does not
- * depend on the user's executor.
+ * depend on the user's executor. Only work that has outlasted its {@linkplain
+ * LeaderLatch#drainWithin drain time} first gets the safety margin to react to the loss.
  */
 public sealed interface LossPolicy {
   /**
@@ -40,6 +41,10 @@ public sealed interface LossPolicy {
    * an orchestrator restarts the process as a standby. Use this policy for work that cannot be
    * interrupted. A loss with {@link LossReason#CLIENT_CLOSED} does not halt the process, because
    * the process closed the client itself.
+   *
+   * <p><b>A shard whose work cannot stop halts its process at every move</b>, even if another
+   * replica merely starts, because a {@linkplain LeaderLatch#drainWithin drain} that times out is a
+   * loss. Let {@link Lease#lost()} end such work, for example by closing its socket.
    *
    * @param exitCode the process's exit code, 1 to 255
    * @param message written to the log and to standard error

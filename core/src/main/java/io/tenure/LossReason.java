@@ -23,7 +23,10 @@ public enum LossReason {
    * the client. The entry may have been deleted directly, or by deleting its session.
    */
   REVOKED,
-  /** The time limit set by {@link DistributedLock#atMostFor} has passed. */
+  /**
+   * The time limit set by {@link DistributedLock#atMostFor} has passed, or a leader's work has
+   * outlasted the {@linkplain LeaderLatch#drainWithin drain time} of a handover.
+   */
   AT_MOST_ELAPSED,
   /** The client was closed while the lease was held. */
   CLIENT_CLOSED

@@ -141,7 +141,9 @@ public final class EventLog {
     } else if (event instanceof CoordinationEvent.DrainTimedOut late) {
       log.warn(
           "{}: a listener or task has not stopped within the drain time, and may run beside the"
-              + " next leader; raise drainWithin, and let listeners return from elected()",
+              + " next leader. Let tasks end at their interrupt, because isHeld() stays true during"
+              + " the drain, and let listeners return from elected(). If stopping takes longer,"
+              + " raise drainWithin",
           late);
     } else if (event instanceof CoordinationEvent.LeaseLeaked leaked) {
       log.warn(

@@ -8,6 +8,7 @@ import io.tenure.FencingToken;
 import io.tenure.Lease;
 import io.tenure.LeaseLostException;
 import io.tenure.LossReason;
+import io.tenure.internal.concurrent.Stages;
 import io.tenure.internal.execution.Durations;
 import io.tenure.internal.session.LiveSession;
 import io.tenure.spi.Scheduler;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /*
@@ -78,6 +80,7 @@ public final class HeldLease implements Lease {
   private volatile @Nullable LossReason reason;
   private Scheduler.Cancellable limitTimer = () -> {};
   private boolean removing;
+  private boolean hasOutlastedDrain;
 
   /** Keeps the {@link LeakDetector}'s phantom reference alive for as long as this lease exists. */
   @Nullable Object leakReference;
@@ -285,13 +288,54 @@ public final class HeldLease implements Lease {
   }
 
   /**
-   * Returns the grace period after a lease has reached its time limit or was revoked. The holder
-   * can use this time to stop, before its queue entry is removed and the next client gets the lock.
-   * The period is a tenth of the time limit, and at most the safety margin. It need not allow for
-   * clock drift, because this client removes the entry itself and does not wait for an expiry in
-   * the store.
+   * Ends the lease of work that has outlasted its drain time as lost. The entry stays until the
+   * work has stopped or the grace period is over. The loss itself ends most work, so the policy
+   * acts only on work that still runs when the entry goes. Only the lane may call this method.
+   *
+   * @param isShuttingDown tells whether the application has begun to close, which calls the policy
+   *     off
    */
-  private long graceNanos() {
+  public void loseAfterDrain(CompletableFuture<Void> stopped, BooleanSupplier isShuttingDown) {
+    // The store must keep the entry for as long as the policy waits.
+    boolean policyWaits = remainingNanos(context.ticker.read()) >= graceNanos();
+    if (!end(State.LOST, LossReason.AT_MOST_ELAPSED)) {
+      return;
+    }
+    hasOutlastedDrain = true;
+    if (!policyWaits) {
+      scope.lost(name(), token(), LossReason.AT_MOST_ELAPSED);
+    }
+    reportLoss(LossReason.AT_MOST_ELAPSED);
+    Runnable endGrace =
+        () -> {
+          if (policyWaits && !removing && !stopped.isDone() && !isShuttingDown.getAsBoolean()) {
+            scope.lost(name(), token(), LossReason.AT_MOST_ELAPSED);
+          }
+          removeEntries();
+        };
+    Scheduler.Cancellable timer = context.after(graceNanos(), endGrace);
+    // The entry goes early if the store ends the session, or if an operator deletes it.
+    Stages.afterwards(
+        CompletableFuture.anyOf(stopped, entriesRemoved()),
+        () -> {
+          timer.cancel();
+          context.lane.execute(endGrace);
+        });
+  }
+
+  /** Returns whether {@link #loseAfterDrain} has ended the lease. Only the lane may call this. */
+  public boolean hasOutlastedDrain() {
+    return hasOutlastedDrain;
+  }
+
+  /**
+   * Returns the grace period after a lease has reached its time limit, has outlasted its drain or
+   * was revoked. The holder can use this time to stop, before its queue entry is removed and the
+   * next client gets the lock. The period is a tenth of the time limit, and at most the safety
+   * margin. It need not allow for clock drift, because this client removes the entry itself and
+   * does not wait for an expiry in the store.
+   */
+  public long graceNanos() {
     return Math.min(context.config.safetyMarginNanos(), terms.limitNanos() / GRACE_DIVISOR);
   }
 
@@ -314,11 +358,15 @@ public final class HeldLease implements Lease {
       scope.exit(context.resources.closer());
     }
     scope.lost(name(), token(), why);
+    reportLoss(why);
+    return true;
+  }
+
+  private void reportLoss(LossReason why) {
     context.events.emit(
         new CoordinationEvent.Lost(terms.recipe(), name(), token(), why, heldFor()));
     context.dispatcher.report("Lease.lost", () -> loss().completed.complete(why));
     entry.contender().ended(this, Optional.of(why));
-    return true;
   }
 
   /** Enters a final state. Returns false if the lease had already ended. */

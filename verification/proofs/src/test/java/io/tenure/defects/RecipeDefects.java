@@ -38,8 +38,8 @@ final class RecipeDefects {
           CoreDefect.of(
                   "RELEASED_WITHOUT_DRAIN",
                   "internal/recipe/election/QueuedLatch.java",
-                  "new Drain(context, lease, listeners.present(), drainNanos).drained()",
-                  "CompletableFuture.<Void>completedFuture(null)")
+                  "new Drain(context, lease, listeners.present(), drainNanos)",
+                  "new Drain(context, lease, List.of(), drainNanos)")
               .inSchedules("LATCH", "MEMORY", Set.of(), "a listener is called in order")
               .inContract(
                   "Latches.theEntryIsRemovedOnlyAfterEveryListenerHasReturnedFromResigning"),

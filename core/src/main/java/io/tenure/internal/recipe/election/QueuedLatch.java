@@ -39,6 +39,10 @@ import org.jspecify.annotations.Nullable;
  * A resignation takes these steps in order: the listeners drain, the lease is released, the
  * listeners are notified, the queue entry is removed, and the latch enters the election again. If
  * the lease is lost instead, the work stops afterwards, and only closing waits for it.
+ *
+ * A handover is a resignation in a process that lives on: by resign(), because of fitness, or
+ * because a shard moves. If its drain times out, the lease is lost instead of released, because
+ * nothing else would stop the work.
  */
 
 /** Implements a latch on top of a {@link Candidacy}. */
@@ -67,6 +71,9 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
   private final ShortTerms shortTerms;
   private volatile @Nullable HeldLease leading;
   private volatile Runnable onUnfit = () -> {};
+
+  /** Whether the latch is being closed for any reason but the move of a shard. */
+  private volatile boolean isShuttingDown;
 
   /**
    * Completes when the resignation that is in progress has finished. It is null unless the latch
@@ -163,7 +170,7 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
   }
 
   void becameUnfit() {
-    resignInLane();
+    handOver();
     onUnfit.run();
   }
 
@@ -339,7 +346,7 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
 
   private CompletableFuture<Void> resignForApplication() {
     countEndByApplication();
-    return resignInLane();
+    return handOver();
   }
 
   private void countEndByApplication() {
@@ -362,8 +369,20 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     return resignation != null;
   }
 
-  /** Resigns for one of Tenure's own reasons, which {@link ShortTerms} does not count. */
+  /**
+   * Resigns for one of Tenure's own reasons, which {@link ShortTerms} does not count. The lease is
+   * released even if the drain times out.
+   */
   public CompletableFuture<Void> resignInLane() {
+    return drainAndEnd(false);
+  }
+
+  /** Resigns, and loses the lease if the drain times out, unless a shutdown has begun by then. */
+  CompletableFuture<Void> handOver() {
+    return drainAndEnd(drainNanos > 0);
+  }
+
+  private CompletableFuture<Void> drainAndEnd(boolean losesIfLate) {
     HeldLease lease = leading;
     if (lease == null) {
       return departing == null
@@ -372,12 +391,17 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     }
     if (resignation == null) {
       context.events.emit(new CoordinationEvent.Resigning(name, lease.token()));
+      Drain drain = new Drain(context, lease, listeners.present(), drainNanos);
       resignation =
-          new Drain(context, lease, listeners.present(), drainNanos)
+          drain
               .drained()
               .thenCompose(
                   done -> {
-                    lease.release();
+                    if (losesIfLate && drain.hasTimedOut() && !isShuttingDown && lease.isHeld()) {
+                      lease.loseAfterDrain(drain.stopped, () -> isShuttingDown);
+                    } else {
+                      lease.release();
+                    }
                     return lease.entriesRemoved();
                   });
     }
@@ -424,6 +448,12 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
 
   /** Begins a graceful shutdown. The future completes on the lane and never fails. */
   public CompletableFuture<Void> closeAsync() {
+    isShuttingDown = true;
+    return closeForHandover();
+  }
+
+  /** Like {@link #closeAsync}, but the lease is lost if the drain times out. */
+  public CompletableFuture<Void> closeForHandover() {
     context.lane.execute(this::closeInLane);
     return closed;
   }
@@ -439,7 +469,7 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     if (leading == null) {
       limitWaitForRemoval();
     } else {
-      resignInLane();
+      handOver();
     }
     candidacy.end();
   }

@@ -128,6 +128,11 @@ public final class TermListeners {
   static final class Drain {
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
 
+    /** Completes when all listeners have stopped their work, however long that takes. */
+    final CompletableFuture<Void> stopped;
+
+    private boolean hasTimedOut;
+
     Drain(
         QueueContext context,
         HeldLease lease,
@@ -142,19 +147,24 @@ public final class TermListeners {
               boundNanos,
               () -> {
                 if (!drained.isDone()) {
+                  hasTimedOut = true;
                   context.events.emit(
                       new CoordinationEvent.DrainTimedOut(lease.name(), lease.token()));
                   drained.complete(null);
                 }
               });
-      CompletableFuture.allOf(parts)
-          .whenComplete(
-              (done, error) ->
-                  context.lane.execute(
-                      () -> {
-                        timer.cancel();
-                        drained.complete(null);
-                      }));
+      stopped = CompletableFuture.allOf(parts);
+      stopped.whenComplete(
+          (done, error) ->
+              context.lane.execute(
+                  () -> {
+                    timer.cancel();
+                    drained.complete(null);
+                  }));
+    }
+
+    boolean hasTimedOut() {
+      return hasTimedOut;
     }
 
     /**

@@ -210,14 +210,24 @@ public final class LatchTask implements SingletonTask, TermListener {
     stop(true);
     TaskTerm term = running;
     if (term != null && term.lease == lease) {
-      // After a lost lease, the drain time starts now. A resignation has already waited for the
-      // drain time, so the check then runs at once.
       stopTimer.cancel();
-      long leftNanos = loss.isPresent() ? latch.drainBoundNanos() : 0;
-      stopTimer = context.after(leftNanos, () -> drainEnded(term));
+      stopTimer = context.after(patienceNanos(lease), () -> drainEnded(term));
     } else if (term == null) {
       reportStuckCalls();
     }
+  }
+
+  /** Returns how long the work may run after the end of its lease before it counts as stuck. */
+  private long patienceNanos(HeldLease lease) {
+    if (lease.hasOutlastedDrain()) {
+      return lease.graceNanos();
+    }
+    return hasDrained(lease) ? 0 : latch.drainBoundNanos();
+  }
+
+  /** Returns whether the drain time came before the end of the lease, and does not follow it. */
+  private static boolean hasDrained(HeldLease ended) {
+    return ended.lossReason().isEmpty() || ended.hasOutlastedDrain();
   }
 
   private void drainEnded(TaskTerm term) {
@@ -361,8 +371,8 @@ public final class LatchTask implements SingletonTask, TermListener {
       // The latch waits no longer, and the drain's timer must not outlive it.
       running.drainOver.complete(null);
     }
-    if (running != null && !running.lease.isHeld() && running.lease.lossReason().isEmpty()) {
-      // The drain time has ended with the release, but the latch has closed before the timer fired.
+    if (running != null && !running.lease.isHeld() && hasDrained(running.lease)) {
+      // The drain time has ended with the lease, but the latch has closed before the timer fired.
       calls.abandonAll();
     }
     stop(false)

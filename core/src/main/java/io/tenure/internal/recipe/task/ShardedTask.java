@@ -220,7 +220,7 @@ public final class ShardedTask implements SingletonTask {
   private void leave(int number) {
     Shard shard = requireNonNull(owned.remove(number));
     stopping.put(number, shard);
-    CompletableFuture<Void> left = shard.latch().closeAsync();
+    CompletableFuture<Void> left = shard.latch().closeForHandover();
     leaving.add(left);
     left.thenRun(() -> context.lane.execute(() -> leaving.remove(left)));
     left.thenRun(() -> context.lane.execute(() -> awaitWork(number, shard.task())));
@@ -246,6 +246,8 @@ public final class ShardedTask implements SingletonTask {
       closed = true;
       observer.close();
       standAside();
+      // This turns the handovers into shutdowns, also those that began earlier.
+      stopping.values().forEach(shard -> shard.latch().closeAsync());
       leaving.add(member.closeAsync());
       CompletableFuture.allOf(leaving.toArray(CompletableFuture<?>[]::new))
           .thenRun(() -> ended.complete(null));

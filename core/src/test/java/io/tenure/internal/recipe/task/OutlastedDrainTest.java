@@ -1,0 +1,163 @@
+package io.tenure.internal.recipe.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.CoordinationEvent;
+import io.tenure.LeadershipListener;
+import io.tenure.Lease;
+import io.tenure.LossPolicy;
+import io.tenure.LossReason;
+import io.tenure.SingletonTask;
+import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.queue.Script;
+import io.tenure.internal.recipe.election.QueuedLatch;
+import io.tenure.internal.session.ScriptedStore;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Work that is still running when its drain time ends. */
+class OutlastedDrainTest {
+  private static final Duration DRAIN = Duration.ofSeconds(2);
+
+  private final Script script = new Script();
+  private final ScriptedStore store = script.store;
+  private final CompletableFuture<Void> end = new CompletableFuture<>();
+  private final List<LossReason> heard = new ArrayList<>();
+  private Thread worker;
+  private final QueueContext context =
+      script.context(task -> worker = new Thread(task), script.time);
+  private QueuedLatch latch;
+  private HeldLease lease;
+
+  private void lead(Duration drain) {
+    latch =
+        LatchTask.own(
+            new QueuedLatch(context, "e").drainWithin(drain).onLoss(LossPolicy.interruptScope()));
+    latch.addListener(
+        new LeadershipListener() {
+          @Override
+          public void lost(Lease lost, LossReason reason) {
+            heard.add(reason);
+          }
+        });
+    CompletableFuture<Lease> begun = new CompletableFuture<>();
+    SingletonTask.start(
+        latch,
+        given -> {
+          begun.complete(given);
+          end.join();
+        });
+    store.enqueued(1, 7);
+    lease = (HeldLease) begun.join();
+    // An interrupt of the test's thread shows the moment at which haltProcess would halt.
+    lease.enteredBy(Thread.currentThread());
+  }
+
+  private void resignAndOutlast(Duration drain) {
+    lead(drain);
+    latch.resignAsync();
+    script.callUsers();
+    script.time.pass(drain);
+    script.callUsers();
+  }
+
+  private static boolean hasPolicyActed() {
+    return Thread.interrupted();
+  }
+
+  @AfterEach
+  void endWork() throws InterruptedException {
+    Thread.interrupted();
+    end.complete(null);
+    worker.join();
+  }
+
+  @Test
+  void theLeaseIsLostAtOnceAndThePolicyActsAfterTheMargin() {
+    resignAndOutlast(DRAIN);
+    assertThat(lease.isHeld()).isFalse();
+    assertThat(lease.lost()).isCompletedWithValue(LossReason.AT_MOST_ELAPSED);
+    assertThat(heard).containsExactly(LossReason.AT_MOST_ELAPSED);
+
+    script.time.pass(Script.MARGIN.minusNanos(1));
+    assertThat(hasPolicyActed()).isFalse();
+    assertThat(store.asked()).isEmpty();
+    assertThat(script.events(CoordinationEvent.TaskStuck.class)).isEmpty();
+
+    script.time.pass(Duration.ofNanos(1));
+    assertThat(hasPolicyActed()).isTrue();
+    assertThat(store.asked()).containsExactly("remove 1");
+    assertThat(script.events(CoordinationEvent.TaskStuck.class)).hasSize(1);
+  }
+
+  @Test
+  void workThatReturnsWithinTheMarginFreesTheEntryAndIsSpared() throws InterruptedException {
+    resignAndOutlast(DRAIN);
+
+    endWork();
+
+    assertThat(store.asked()).containsExactly("remove 1");
+    script.time.pass(Script.MARGIN);
+    assertThat(hasPolicyActed()).isFalse();
+    assertThat(script.events(CoordinationEvent.TaskStuck.class)).isEmpty();
+  }
+
+  @Test
+  void thePolicyActsAtOnceIfTheSessionMayNotLastForTheMargin() {
+    store.beatsAtOnce = false;
+
+    resignAndOutlast(Script.USABLE.minus(Script.MARGIN.dividedBy(2)));
+
+    assertThat(hasPolicyActed()).isTrue();
+    assertThat(heard).containsExactly(LossReason.AT_MOST_ELAPSED);
+  }
+
+  @Test
+  void thePolicyStopsWaitingWhenTheStoreEndsTheSession() {
+    resignAndOutlast(DRAIN);
+
+    StoreException gone = new StoreException(Outcome.SESSION_GONE, "for this test");
+    context.lane.execute(() -> context.sessions.endIfLost(lease.session(), gone));
+
+    assertThat(hasPolicyActed()).isTrue();
+  }
+
+  @Test
+  void closingWithinTheMarginCallsOffThePolicy() {
+    resignAndOutlast(DRAIN);
+
+    latch.closeAsync();
+    script.time.pass(Script.MARGIN);
+
+    assertThat(hasPolicyActed()).isFalse();
+    assertThat(store.asked()).containsExactly("remove 1");
+  }
+
+  @Test
+  void closingDuringTheDrainStillReleases() {
+    lead(DRAIN);
+    latch.resignAsync();
+
+    latch.closeAsync();
+    script.time.pass(DRAIN);
+
+    assertThat(script.events(CoordinationEvent.Released.class)).hasSize(1);
+  }
+
+  @Test
+  void aResignationForAStuckRunReleasesEvenBesideASlowListener() {
+    lead(DRAIN);
+
+    context.lane.execute(() -> latch.resignFor(1));
+    script.time.pass(DRAIN);
+
+    assertThat(script.events(CoordinationEvent.Released.class)).hasSize(1);
+  }
+}
