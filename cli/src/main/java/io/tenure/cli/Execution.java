@@ -6,6 +6,7 @@ import io.tenure.Lease;
 import io.tenure.cli.RecentRun.Finding;
 import java.io.File;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,9 @@ final class Execution {
   /** The exit codes for a program that cannot be executed, and for one that does not exist. */
   private static final List<Integer> NOT_STARTED = List.of(126, 127);
 
+  /** These signals are meant for the program, and would otherwise end only this process. */
+  private static final List<Signal> FORWARDED = List.of(Signal.USR1, Signal.ALRM);
+
   private static final Pattern SHELL_SYNTAX = Pattern.compile("[\\s;&|<>$]");
 
   /** Matches the name of an open file other than the standard streams, such as /dev/fd/63. */
@@ -47,6 +51,7 @@ final class Execution {
   private final Optional<RecentRun> recent;
   private final Optional<TerminalSignals> terminal;
   private final CountDownLatch finished = new CountDownLatch(1);
+  private final List<Runnable> signalRestorations = new ArrayList<>();
   private Optional<Program> running = Optional.empty();
   private boolean stopping;
 
@@ -126,6 +131,7 @@ final class Execution {
       return recent.isEmpty() || recent.get().begin(lease) ? run(lease) : TenureCommand.DONE;
     } finally {
       finished.countDown();
+      signalRestorations.forEach(Runnable::run);
     }
   }
 
@@ -190,6 +196,7 @@ final class Execution {
     variables.put("TENURE_LOCK", arguments.lock());
     variables.put("TENURE_FENCING_TOKEN", lease.token().toString());
     builder.command(ProgramWords.command(arguments.lock(), program, variables.keySet()));
+    forwardSignals();
     // Ctrl+Z may have suspended this process since the grant.
     Runnable check = () -> lease.ensureHeld(Duration.ZERO);
     Program group;
@@ -203,6 +210,30 @@ final class Execution {
     }
     running = Optional.of(group);
     return group;
+  }
+
+  private void forwardSignals() {
+    try {
+      FORWARDED.forEach(signal -> signalRestorations.add(signal.handle(() -> forward(signal))));
+    } catch (IllegalStateException e) {
+      warn.accept(e.getMessage() + "; that signal would leave the program without the lock");
+    }
+  }
+
+  /** Signals only the program's own process, because its children may not expect the signal. */
+  private void forward(Signal signal) {
+    Optional<Process> leader = started().map(Program::leader).filter(Process::isAlive);
+    try {
+      if (leader.isPresent()) {
+        Program.signal(signal.name(), List.of(leader.get().pid()));
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private synchronized Optional<Program> started() {
+    return running;
   }
 
   private synchronized boolean isStopping() {

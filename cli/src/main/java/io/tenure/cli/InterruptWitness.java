@@ -16,7 +16,7 @@ final class InterruptWitness {
   private static final String SCRIPT =
       """
       trap 'echo; again=1' INT
-      trap '' QUIT TSTP TTIN TTOU
+      trap '' QUIT TSTP TTIN TTOU USR1 ALRM
       echo
       again=1
       while [ "$again" ]; do again=; read -r line; done

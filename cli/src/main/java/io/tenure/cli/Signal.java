@@ -10,10 +10,12 @@ import java.lang.invoke.MethodType;
  * because the compiler's warning about that class cannot be suppressed.
  */
 enum Signal {
+  ALRM,
   INT,
   TSTP,
   TTIN,
-  TTOU;
+  TTOU,
+  USR1;
 
   /**
    * Runs an action in a new thread whenever the signal arrives. A signal that is ignored stays

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A program that runs while a lock is held, and not longer. */
 @NeedsStore("etcd")
@@ -339,5 +341,24 @@ class ExecutionTest {
       assertThat(ran.err()).contains("lock/backup was not free in time");
     }
     assertThat(directory.resolve("touched")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"USR1", "ALRM"})
+  void aSignalForTheProgramReachesOnlyItsOwnProcessWhichKeepsTheLock(String signal)
+      throws Exception {
+    String script =
+        "cd %s; trap 'echo yes > got' %s; trap 'exit 0' TERM; sleep 300 & echo $! > child; wait; wait"
+            .formatted(directory, signal);
+    try (ChildProgram process = start(signal, "--", "sh", "-c", script)) {
+      String child = read("child");
+
+      Program.signal(signal, List.of(process.handle().pid()));
+
+      assertThat(read("got")).isEqualTo("yes");
+      assertThat(isAlive(child)).isTrue();
+      process.handle().destroy();
+      assertThat(process.exitCode()).isEqualTo(143);
+    }
   }
 }
