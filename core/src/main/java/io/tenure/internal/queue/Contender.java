@@ -293,6 +293,7 @@ public final class Contender
   @Override
   public void refused(StoreException e) {
     if (e instanceof LockTaken) {
+      context.coldStart.end();
       context.problems.clear(terms.what());
       listener.taken();
     } else {
@@ -304,6 +305,7 @@ public final class Contender
   @Override
   public boolean blocked() {
     wasBlocked = true;
+    context.coldStart.end();
     context.problems.clear(terms.what());
     boolean waits = listener.blocked();
     if (!waits) {
@@ -332,6 +334,7 @@ public final class Contender
     }
     HeldLease held = new HeldLease(context, granted, token);
     lease = held;
+    context.coldStart.end();
     context.held.incrementAndGet();
     Duration waited = Duration.ofNanos(held.grantedAtNanos - enteredAtNanos);
     context.events.emit(

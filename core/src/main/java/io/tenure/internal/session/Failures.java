@@ -20,10 +20,15 @@ public final class Failures {
    * outcome may be unknown, use {@link #ofWrite} instead.
    */
   public static CoordinationException of(String what, StoreException e) {
+    return of(what, e, "");
+  }
+
+  /** Like {@link #of(String, StoreException)}, with a hint from {@link ColdStart}. */
+  public static CoordinationException of(String what, StoreException e, String hint) {
     String message = what + ": " + e.getMessage();
     return isRefusal(e)
         ? new BackendRefusedException(message, e)
-        : new BackendUnavailableException(message, e);
+        : new BackendUnavailableException(message + hint, e);
   }
 
   /** Returns whether a retry is pointless until an operator changes the setup. */
@@ -37,11 +42,16 @@ public final class Failures {
    * write.
    */
   public static CoordinationException ofWrite(String what, StoreException e) {
+    return ofWrite(what, e, "");
+  }
+
+  /** Like {@link #ofWrite(String, StoreException)}, with a hint from {@link ColdStart}. */
+  public static CoordinationException ofWrite(String what, StoreException e, String hint) {
     return switch (e.outcome()) {
       case UNKNOWN, STORE_REGRESSED ->
           new OutcomeUnknownException(
-              what + " may or may not have been applied: " + e.getMessage(), e);
-      case NOT_DONE, SESSION_GONE, REFUSED -> of(what, e);
+              what + " may or may not have been applied: " + e.getMessage() + hint, e);
+      case NOT_DONE, SESSION_GONE, REFUSED -> of(what, e, hint);
     };
   }
 
@@ -61,11 +71,11 @@ public final class Failures {
 
   /** Returns the exception for a wait that timed out without an answer from the store. */
   public static CoordinationException unanswered(
-      String what, long waitedNanos, @Nullable StoreException newest) {
+      String what, long waitedNanos, @Nullable StoreException newest, String hint) {
     String message = what + ": the store gave no answer within " + Durations.format(waitedNanos);
     return newest == null
-        ? new BackendUnavailableException(message)
-        : new BackendUnavailableException(message + ": " + newest.getMessage(), newest);
+        ? new BackendUnavailableException(message + hint)
+        : new BackendUnavailableException(message + ": " + newest.getMessage() + hint, newest);
   }
 
   public static ClientClosedException closed(String what) {

@@ -23,6 +23,7 @@ public abstract class SessionContext extends Context {
   public final SessionKeeper sessions;
   public final DataLosses dataLosses = new DataLosses();
   public final Outage outage = new Outage(this);
+  public final ColdStart coldStart = new ColdStart(this);
   public final BlockedThreads blockedThreads =
       new BlockedThreads(this, outage, this::afterQuarantine);
 

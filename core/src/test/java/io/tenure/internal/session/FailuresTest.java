@@ -37,11 +37,11 @@ class FailuresTest {
   void aWaitWithoutOneAnswerSaysHowLongItWasAndWhatFailedLast() {
     StoreException newest = of(Outcome.NOT_DONE);
 
-    assertThat(Failures.unanswered("it", 12_000_000_000L, null))
+    assertThat(Failures.unanswered("it", 12_000_000_000L, null, ""))
         .isInstanceOf(BackendUnavailableException.class)
         .hasMessage("it: the store gave no answer within 12 s")
         .hasNoCause();
-    assertThat(Failures.unanswered("it", 12_000_000_000L, newest))
+    assertThat(Failures.unanswered("it", 12_000_000_000L, newest, ""))
         .hasMessage("it: the store gave no answer within 12 s: for this test")
         .hasCause(newest);
     assertThat(Failures.closed("it")).hasMessage("it: the client is closed");

@@ -80,10 +80,19 @@ public final class StoreCells implements Cells {
             result.completeExceptionally(Failures.closed("read of cell '" + key + "'"));
             return;
           }
+          long sentAtNanos = context.ticker.read();
           context.calls.call(
               () -> context.store.get(path),
-              result::complete,
-              e -> result.completeExceptionally(Failures.of("read of cell '" + key + "'", e)));
+              cell -> {
+                context.coldStart.end();
+                result.complete(cell);
+              },
+              e ->
+                  result.completeExceptionally(
+                      Failures.of(
+                          "read of cell '" + key + "'",
+                          e,
+                          context.coldStart.hintIfTimedOut(sentAtNanos))));
         });
     return result;
   }
@@ -215,6 +224,7 @@ public final class StoreCells implements Cells {
     private final List<Mutation> mutations;
     private final Function<WriteResult, T> toResult;
     private final CompletableFuture<T> result = new CompletableFuture<>();
+    private final long begunAtNanos;
 
     /**
      * Prepares a write, which {@link #send} sends.
@@ -233,6 +243,7 @@ public final class StoreCells implements Cells {
       this.writes = writes;
       this.mutations = writes.stream().map(this::mutation).toList();
       this.toResult = toResult;
+      this.begunAtNanos = context.ticker.read();
     }
 
     private Mutation mutation(CellChange write) {
@@ -303,6 +314,7 @@ public final class StoreCells implements Cells {
     }
 
     private void answered(WriteOutcome outcome) {
+      context.coldStart.end();
       if (outcome instanceof WriteOutcome.Applied applied
           && applied.versions().size() == writes.size()) {
         applied(applied.versions());
@@ -367,7 +379,9 @@ public final class StoreCells implements Cells {
       // Record the failure for the health report as well as passing it to the caller. A client that
       // only writes cells has no other request whose failure would show the outage.
       context.needs.failing(CellRequest.class, "write of " + cells(), e);
-      result.completeExceptionally(Failures.ofWrite("write of " + cells(), e));
+      result.completeExceptionally(
+          Failures.ofWrite(
+              "write of " + cells(), e, context.coldStart.hintIfTimedOut(begunAtNanos)));
     }
 
     private String cells() {

@@ -140,7 +140,7 @@ abstract sealed class LockCall implements Contender.Listener permits AcquireCall
     }
     contender.leave();
     if (unanswered) {
-      settle(Failures.unanswered(what(), waitedNanos, failure));
+      settle(Failures.unanswered(what(), waitedNanos, failure, context.coldStart.hint()));
     } else {
       settle(Optional.empty());
     }

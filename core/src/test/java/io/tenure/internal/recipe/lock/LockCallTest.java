@@ -195,7 +195,7 @@ class LockCallTest {
 
     assertThatThrownBy(() -> Script.now(result))
         .cause()
-        .hasMessage("lock 'a': the store gave no answer within 3000 ms: for this test");
+        .hasMessageStartingWith("lock 'a': the store gave no answer within 3000 ms: for this test");
   }
 
   @Test
@@ -210,7 +210,7 @@ class LockCallTest {
         .isInstanceOf(CompletionException.class)
         .cause()
         .isInstanceOf(BackendUnavailableException.class)
-        .hasMessage("lock 'a': the store gave no answer within 3000 ms: for this test");
+        .hasMessageStartingWith("lock 'a': the store gave no answer within 3000 ms: for this test");
     store.fail("enqueue", Outcome.NOT_DONE);
     store.take("withdraw 1").complete(false);
     assertNothingIsLeft();
@@ -401,7 +401,7 @@ class LockCallTest {
     assertThatThrownBy(() -> Script.now(result))
         .cause()
         .isInstanceOf(BackendUnavailableException.class)
-        .hasMessage("lock 'a': the store gave no answer within 2000 ms: for this test");
+        .hasMessageStartingWith("lock 'a': the store gave no answer within 2000 ms: for this test");
   }
 
   @Test
