@@ -161,10 +161,18 @@ public interface Cells {
 
   /**
    * Returns a view of the cells that guards writes like {@link #guardedBy}, and that binds the
-   * cells it creates to the lease. A bound cell is deleted when the lease ends. If this client
-   * dies, the cells are deleted when its session ends. Cells that already existed are not bound to
-   * the lease. If the creation of a cell ended with an {@link OutcomeUnknownException}, the cell
-   * may exist until the session ends.
+   * cells it creates to the lease. A bound cell is deleted when the lease ends, if its last write
+   * was made with that lease. Otherwise, or if this client dies, the cell stays until the session
+   * ends. Cells that already existed are not bound to the lease. If the creation of a cell ended
+   * with an {@link OutcomeUnknownException}, the cell may exist until the session ends.
+   *
+   * <p>A lease with a time limit gives a cell a TTL. The cell ends sooner if this client closes or
+   * loses its session.
+   *
+   * <pre>{@code
+   * Lease window = client.lock("window").atMostFor(Duration.ofMinutes(1)).acquire();
+   * client.cells().boundTo(window).compareAndSwap("calls", Expected.absent(), new byte[] {1});
+   * }</pre>
    *
    * <p>If the client has a {@linkplain ClientBuilder#crashDirectory crash directory}, the first
    * call turns off fast failover for this client: it deletes the client's socket from the directory
