@@ -43,7 +43,7 @@ public class Context {
     ticker = config.ticker();
     scheduler = config.scheduler();
     names = config.names();
-    dispatcher = new Dispatcher(config.candidate(), config.executor(), scheduler);
+    dispatcher = new Dispatcher(config.candidate(), config.executor(), scheduler, ticker);
     events = new Events(dispatcher, config.eventListeners(), needs::isAnyMissing);
   }
 

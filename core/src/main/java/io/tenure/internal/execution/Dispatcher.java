@@ -3,6 +3,7 @@ package io.tenure.internal.execution;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Scheduler;
+import io.tenure.spi.Ticker;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ public final class Dispatcher implements AutoCloseable {
   /** The dispatcher's own pools. The list is empty if the user has set an executor. */
   private final List<ThreadPoolExecutor> own;
 
+  private final WaitingResults waitingResults;
   private final FallbackThread fallback;
   private final FallbackThread submitter;
   private final Executor userCode;
@@ -62,7 +64,8 @@ public final class Dispatcher implements AutoCloseable {
   private volatile BiConsumer<String, Throwable> onFailure = (where, cause) -> {};
 
   /** Creates a dispatcher that uses the user's executor, and never shuts that executor down. */
-  Dispatcher(String candidate, Optional<Executor> users, Scheduler scheduler) {
+  Dispatcher(String candidate, Optional<Executor> users, Scheduler scheduler, Ticker ticker) {
+    waitingResults = new WaitingResults(ticker);
     threads = ApplicationThreads.ofCaller(candidate);
     ThreadFactory callbacks = threads.named("callback");
     own =
@@ -83,6 +86,7 @@ public final class Dispatcher implements AutoCloseable {
    */
   Dispatcher(Executor users, FallbackThread fallback) {
     this.threads = ApplicationThreads.ofCaller("");
+    this.waitingResults = new WaitingResults(Ticker.system());
     this.own = List.of();
     this.results = users;
     this.reports = users;
@@ -127,7 +131,12 @@ public final class Dispatcher implements AutoCloseable {
 
   /** Runs a call on the user's executor; successive calls may run concurrently. */
   public void execute(String where, Runnable call) {
-    dispatch(results, where, call);
+    dispatch(results, where, waitingResults.track(call));
+  }
+
+  /** Returns for how long the oldest call of {@link #execute} that has no thread yet has waited. */
+  public long longestWaitOfResultNanos(long nowNanos) {
+    return waitingResults.longestWaitNanos(nowNanos);
   }
 
   /**

@@ -27,7 +27,7 @@ final class DispatcherStress {
     private static final ManualTime TIME = new ManualTime();
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final Dispatcher.Serial listener =
-        new Dispatcher("stress", Optional.of(tasks::add), TIME).serial(this, "listener");
+        new Dispatcher("stress", Optional.of(tasks::add), TIME, () -> 0).serial(this, "listener");
     private int made;
 
     public CallsToOneListener() {

@@ -38,7 +38,8 @@ class DispatcherConcurrencyTest {
   public static class Scenario {
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     final Dispatcher.Serial listener =
-        new Dispatcher("test", Optional.of(tasks::add), new ManualTime()).serial(this, "listener");
+        new Dispatcher("test", Optional.of(tasks::add), new ManualTime(), new ManualTime())
+            .serial(this, "listener");
     final AtomicInteger given = new AtomicInteger();
     int made;
     boolean overlapped;
@@ -125,6 +126,7 @@ class DispatcherConcurrencyTest {
                     default -> users.execute(task);
                   }
                 }),
+            new ManualTime(),
             new ManualTime());
     try {
       Race.run(ROUNDS, round -> listenToThreeGivers(dispatcher));

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 class DispatcherTest {
   private final ManualTime time = new ManualTime();
-  private Dispatcher dispatcher = new Dispatcher("test", Optional.empty(), time);
+  private Dispatcher dispatcher = new Dispatcher("test", Optional.empty(), time, time);
 
   @AfterEach
   void close() {
@@ -29,7 +29,7 @@ class DispatcherTest {
 
   private void use(Executor executor) {
     dispatcher.close();
-    dispatcher = new Dispatcher("test", Optional.of(executor), time);
+    dispatcher = new Dispatcher("test", Optional.of(executor), time, time);
   }
 
   @Test

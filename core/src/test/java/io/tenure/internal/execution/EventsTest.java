@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class EventsTest {
   private final Queue<Runnable> executor = new ArrayDeque<>();
   private final Dispatcher dispatcher =
-      new Dispatcher("test", Optional.of(executor::add), new ManualTime());
+      new Dispatcher("test", Optional.of(executor::add), new ManualTime(), () -> 0);
 
   private static CoordinationEvent event(int number) {
     return new CoordinationEvent.SessionOpened("session " + number, Duration.ofSeconds(1));

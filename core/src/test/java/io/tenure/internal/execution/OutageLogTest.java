@@ -45,7 +45,7 @@ class OutageLogTest {
 
   private final Events events =
       new Events(
-          new Dispatcher("test", Optional.of(Runnable::run), new ManualTime()),
+          new Dispatcher("test", Optional.of(Runnable::run), new ManualTime(), () -> 0),
           List.of(),
           () -> isAnyMissing);
 
