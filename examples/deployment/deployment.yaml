@@ -18,6 +18,8 @@ spec:
         - name: reports
           image: reports:1
           env:
+            - name: JAVA_TOOL_OPTIONS
+              value: -XX:+ExitOnOutOfMemoryError
             - name: POD_IP
               valueFrom:
                 fieldRef:

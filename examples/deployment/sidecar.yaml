@@ -29,7 +29,7 @@ spec:
             - name: TENURE_NAMESPACE
               value: shop
             - name: TENURE_JAVA_OPTS
-              value: -Xmx32m -XX:+UseSerialGC
+              value: -Xmx32m -XX:+UseSerialGC -XX:+ExitOnOutOfMemoryError
           volumeMounts:
             - name: crash-directory
               mountPath: /run/reports
@@ -43,6 +43,8 @@ spec:
         - name: reports
           image: reports:1.0
           env:
+            - name: JAVA_TOOL_OPTIONS
+              value: -XX:+ExitOnOutOfMemoryError
             - name: TENURE_STORE
               value: etcd://etcd:2379
             - name: TENURE_NAMESPACE

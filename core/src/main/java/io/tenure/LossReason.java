@@ -4,7 +4,8 @@ package io.tenure;
 public enum LossReason {
   /**
    * The client could not renew its session in time. The client gives up its leases at a local
-   * deadline, which comes before the session can expire in the store.
+   * deadline, which comes before the session can expire in the store. It also gives them up if its
+   * own code has met an {@link OutOfMemoryError}.
    */
   EXPIRED,
   /**

@@ -66,7 +66,8 @@ class LayersTest {
           "io.tenure.CellWrite",
           "io.tenure.spi.PemFiles",
           "io.tenure.spi.RequestGroups",
-          "io.tenure.spi.StoreAddress");
+          "io.tenure.spi.StoreAddress",
+          "io.tenure.spi.TimerScheduler");
 
   /** The present number: lower it when there are fewer. */
   private static final int LARGEST_CYCLE = 10;

@@ -3,6 +3,7 @@ package io.tenure.internal.session;
 import io.tenure.CoordinationEvent;
 import io.tenure.LossReason;
 import io.tenure.internal.concurrent.Backoff;
+import io.tenure.internal.concurrent.FullHeap;
 import io.tenure.internal.session.SessionKeeper.SessionCloser;
 import io.tenure.internal.warning.Causes;
 import io.tenure.spi.QueueName;
@@ -28,6 +29,7 @@ public final class LiveSession {
   public final int generation;
   public final ReleasedEntries released = new ReleasedEntries();
   private final SessionEntries entries;
+  private final int earlierHeapErrors = FullHeap.errors();
   private volatile long lastRenewalSentNanos;
   private volatile boolean suspect;
 
@@ -59,6 +61,10 @@ public final class LiveSession {
   void renewed(long sentAtNanos) {
     lastRenewalSentNanos = sentAtNanos;
     suspect = false;
+  }
+
+  boolean hasMetFullHeap() {
+    return FullHeap.errors() != earlierHeapErrors;
   }
 
   void suspect() {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LaneTest {
@@ -34,6 +35,7 @@ class LaneTest {
   }
 
   @Test
+  @Tag("lane-fails")
   void aTaskThatThrowsEndsNothing() {
     List<String> order = new ArrayList<>();
 

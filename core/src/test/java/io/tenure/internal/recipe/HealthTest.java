@@ -8,9 +8,10 @@ import io.tenure.internal.queue.Script;
 import io.tenure.internal.recipe.election.QueuedLatch;
 import io.tenure.internal.session.ScriptedStore;
 import io.tenure.spi.StoreException.Outcome;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** A client that the store refuses. */
+/** The status and the problems of a client that cannot do its work. */
 class HealthTest {
   private final Script script = new Script();
   private final ScriptedStore store = script.store;
@@ -79,6 +80,20 @@ class HealthTest {
     ((QueuedLatch) latch).closeAsync();
 
     assertThat(client.health().status()).isEqualTo(Status.UP);
+    assertThat(client.health().problems()).isEmpty();
+  }
+
+  @Test
+  void aResultIsListedWhileItHasWaitedATtlForAThread() {
+    client.lock("a").acquireAsync();
+    store.enqueued(1, 7);
+    script.time.pass(ScriptedStore.TTL.minusNanos(1));
+    assertThat(client.health().problems()).isEmpty();
+
+    script.time.pass(Duration.ofNanos(1));
+    assertThat(client.health().problems()).singleElement().asString().contains("join()");
+
+    script.callUsers();
     assertThat(client.health().problems()).isEmpty();
   }
 }
