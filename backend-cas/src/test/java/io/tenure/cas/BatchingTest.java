@@ -2,6 +2,7 @@ package io.tenure.cas;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.concurrent.FullHeap;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
@@ -86,5 +87,21 @@ class BatchingTest {
     store.swapTime = SLOW;
 
     assertThat(release(acquire("only"))).isCompletedWithValue(true);
+  }
+
+  @Test
+  void aBatchThatDiesGivesUpItsPlaceAndItsBuckets() {
+    int errors = FullHeap.errors();
+    // A large batch sets a short timer as its last action.
+    store.beforeTimer =
+        delayNanos -> {
+          if (delayNanos < SLOW.toNanos()) {
+            throw new OutOfMemoryError("for this test");
+          }
+        };
+    acquireInOneBatch(SLOW);
+
+    assertThat(FullHeap.errors()).isGreaterThan(errors);
+    assertThat(release(acquired.get(0))).isCompletedWithValue(true);
   }
 }

@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /** A store in memory whose clients run in the test's thread, on a clock that the test advances. */
 final class ManualStore {
@@ -63,6 +64,7 @@ final class ManualStore {
   int largestRequest;
   Runnable beforeDelete = () -> {};
   Runnable duringNextSwap = () -> {};
+  LongConsumer beforeTimer = delayNanos -> {};
   Duration swapTime = Duration.ZERO;
   boolean delaysNextSwap;
   List<Swap> delayedSwap;
@@ -206,6 +208,7 @@ final class ManualStore {
 
     @Override
     public Cancellable schedule(Runnable work, long delayNanos) {
+      beforeTimer.accept(delayNanos);
       Task task =
           new Task(
               nowNanos + delayNanos,

@@ -3,6 +3,7 @@ package io.tenure.postgres;
 import static java.util.Objects.requireNonNull;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import io.tenure.internal.concurrent.FullHeap;
 import io.tenure.internal.warning.Causes;
 import io.tenure.internal.warning.Warnings;
 import io.tenure.spi.ClientLog;
@@ -110,18 +111,32 @@ final class AddressCheck {
       // A lookup in the DNS, for example, ignores the driver's timeout.
       failed("the previous check has not ended");
     } else {
+      start();
+    }
+  }
+
+  private void start() {
+    try {
       threads.newThread(this::run).start();
+    } catch (OutOfMemoryError e) {
+      ended();
+      failed(Causes.message(e));
     }
   }
 
   private void run() {
     try {
       abandoned.withFifthConnection(this::check).ifPresentOrElse(this::failed, this::succeeded);
+    } catch (OutOfMemoryError e) {
+      FullHeap.note(e);
+      throw e;
     } finally {
-      synchronized (this) {
-        running = false;
-      }
+      ended();
     }
+  }
+
+  private synchronized void ended() {
+    running = false;
   }
 
   /** Returns why the check has found no primary, if so. */

@@ -109,6 +109,17 @@ final class ConnectionSlot {
     close();
   }
 
+  /** Breaks a connection in an unknown state, because closing it could commit half a request. */
+  void abort() {
+    try {
+      if (connection != null) {
+        connection.abort();
+      }
+    } finally {
+      close();
+    }
+  }
+
   void close() {
     OpenConnection used = connection;
     if (used != null) {
