@@ -578,6 +578,8 @@
               <configurationParameters>
                 <!-- This timeout ends a test that hangs. It is long, so that a busy machine fails no test. -->
                 junit.jupiter.execution.timeout.default = 30 m
+                junit.jupiter.extensions.autodetection.enabled = true
+                junit.jupiter.extensions.autodetection.include = io.tenure.everytest.*
               </configurationParameters>
             </properties>
             <systemPropertyVariables>
@@ -956,6 +958,43 @@
                 <goals>
                   <goal>jar-no-fork</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
+    <!-- Adds the JUnit extension in verification/every-test to the tests of each module. -->
+    <profile>
+      <id>every-test</id>
+      <activation>
+        <file>
+          <exists>${basedir}/src/test/java</exists>
+        </file>
+      </activation>
+      <build>
+        <testResources>
+          <testResource>
+            <directory>src/test/resources</directory>
+          </testResource>
+          <testResource>
+            <directory>${maven.multiModuleProjectDirectory}/verification/every-test/src/resources</directory>
+          </testResource>
+        </testResources>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compileSourceRoots>
+                    <root>${project.basedir}/src/test/java</root>
+                    <root>${maven.multiModuleProjectDirectory}/verification/every-test/src/java</root>
+                  </compileSourceRoots>
+                </configuration>
               </execution>
             </executions>
           </plugin>

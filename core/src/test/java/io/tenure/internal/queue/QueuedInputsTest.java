@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What happens to an entry while it reports something else. */
@@ -27,6 +28,7 @@ class QueuedInputsTest extends ContenderFixture {
   }
 
   @Test
+  @Tag("lane-fails")
   void aLossDuringAGrantThatThrowsIsReportedToo() {
     listener.afterGrant =
         () -> {
