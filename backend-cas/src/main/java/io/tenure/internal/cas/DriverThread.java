@@ -1,5 +1,6 @@
 package io.tenure.internal.cas;
 
+import io.tenure.internal.concurrent.FullHeap;
 import io.tenure.spi.DaemonThread;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
@@ -43,6 +44,8 @@ final class DriverThread {
           try {
             answer.complete(run(call));
           } catch (Exception | Error e) {
+            // With a full heap, even the failure may never reach the batch.
+            FullHeap.note(e);
             answer.completeExceptionally(e);
           }
         });
