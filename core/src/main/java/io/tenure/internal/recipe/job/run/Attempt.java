@@ -144,7 +144,13 @@ public final class Attempt {
             .formatted(
                 id,
                 run,
-                term.lease.lossReason().filter(why -> why != LossReason.CLIENT_CLOSED).isPresent()
+                term.lease
+                        .lossReason()
+                        .filter(
+                            why ->
+                                why != LossReason.CLIENT_CLOSED
+                                    && why != LossReason.AT_MOST_ELAPSED)
+                        .isPresent()
                     ? "The lease was lost. "
                     : "Raise drainWithin to twice the length of a run. ");
     scope.host().log().warn(id, KeyWarnings.Kind.INTERRUPTED, line);
