@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
  * <p>Each term runs the work in a new thread, with the term's lease. If the lease is lost, the
  * thread is interrupted at once. The thread is also interrupted when the term ends in an orderly
  * way, because the latch resigns or because this task, the latch or the client is closed. In that
- * case the lease is released after the work has returned or the latch's drain time has passed.
+ * case the lease is held until the work has returned or the latch's drain time has passed.
  *
  * <p>Work that ignores its interrupt continues while another process leads, and then only the
  * fencing token protects its data. Two runs of one task never overlap within a process. Until the
