@@ -2,6 +2,9 @@ package io.tenure.internal.recipe.task;
 
 import static java.util.stream.Collectors.toSet;
 
+import io.tenure.internal.execution.Durations;
+import io.tenure.spi.ClientLog;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,24 +24,29 @@ import java.util.concurrent.TimeUnit;
  * class.
  */
 final class Probation {
+  private static final ClientLog log = ClientLog.of("io.tenure.LatchTask");
   private static final int YOUNG_TTLS = 3;
   private static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   /** One short-lived member is no loop, because a restart or a cancelled deployment has one too. */
   private static final int LOOP_LENGTH = 2;
 
+  private final String election;
   private final long youngNanos;
   private final Map<Long, Long> joinedAtNanos = new HashMap<>();
 
   /** The members that have vanished while they were young. */
   private final NavigableMap<Long, Long> vanishedAtNanos = new TreeMap<>();
 
-  Probation(long ttlNanos) {
+  private boolean hasWarned;
+
+  Probation(String election, long ttlNanos) {
+    this.election = election;
     this.youngNanos = YOUNG_TTLS * ttlNanos;
   }
 
   /**
-   * Records the present members.
+   * Records the present members. The planner warns once about each loop.
    *
    * @return those on probation, each with the nanoseconds for which it is still young
    */
@@ -58,6 +66,16 @@ final class Probation {
     joinedAtNanos.keySet().retainAll(later);
     vanishedAtNanos.values().removeIf(atNanos -> nowNanos - atNanos >= MEMORY_NANOS);
     young.keySet().removeIf(member -> vanishedAtNanos.headMap(member).size() < LOOP_LENGTH);
+    if (vanishedAtNanos.size() < LOOP_LENGTH) {
+      hasWarned = false;
+    } else if (!hasWarned && !young.isEmpty() && members.get(0) == own) {
+      hasWarned = true;
+      log.warn(
+          "election '{}': {} replicas have left soon after joining, which may be a crash loop. For up to ten minutes after the last such exit, newer replicas wait {} for their shards, and the older ones run them",
+          election,
+          vanishedAtNanos.size(),
+          Durations.format(Duration.ofNanos(youngNanos)));
+    }
     return young;
   }
 }

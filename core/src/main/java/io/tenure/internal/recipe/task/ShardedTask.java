@@ -79,7 +79,7 @@ public final class ShardedTask implements SingletonTask {
     this.member = member;
     this.shards = shards;
     this.work = work;
-    this.probation = new Probation(context.config.ttlNanos());
+    this.probation = new Probation(member.name(), context.config.ttlNanos());
     this.latest = ShardTable.empty(shards);
     this.observer =
         new QueueObserver<>(

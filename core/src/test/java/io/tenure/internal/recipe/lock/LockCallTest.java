@@ -24,7 +24,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /** Lock calls: each has exactly one result, and leaves nothing behind. */
-class LockCallTest {
+public class LockCallTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Script script = new Script();
@@ -170,7 +170,7 @@ class LockCallTest {
         });
   }
 
-  static String logOf(Runnable calls) {
+  public static String logOf(Runnable calls) {
     ClientLog.flush(Duration.ofSeconds(30).toNanos());
     PrintStream console = System.err;
     ByteArrayOutputStream logged = new ByteArrayOutputStream();

@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.task;
 
+import static io.tenure.internal.recipe.lock.LockCallTest.logOf;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** What the member 2 concludes from its views, with a TTL of ten seconds. */
 class ProbationTest {
-  private final Probation probation = new Probation(SECONDS.toNanos(10));
+  private final Probation probation = new Probation("orders/24", SECONDS.toNanos(10));
   private long own = 2;
 
   private Set<Long> at(int second, Long... members) {
@@ -65,5 +66,17 @@ class ProbationTest {
     own = 5;
 
     assertThat(at(2, 5L, 6L)).containsOnly(6L);
+  }
+
+  @Test
+  void onlyThePlannerWarnsAndOnlyOnceForEachLoop() {
+    at(0, 1L, 2L, 3L, 4L);
+    assertThat(logOf(() -> at(1, 1L, 2L, 5L))).doesNotContain("crash loop");
+    assertThat(logOf(() -> at(2, 2L, 5L))).contains("'orders/24'", "crash loop");
+    at(3, 2L);
+    assertThat(logOf(() -> at(4, 2L, 6L))).doesNotContain("crash loop");
+
+    at(700, 2L, 7L, 8L);
+    assertThat(logOf(() -> at(701, 2L, 9L))).contains("crash loop");
   }
 }
