@@ -1089,7 +1089,7 @@
 
     <!--
       The format check, Error Prone and NullAway need a JDK that is newer than our target release, so a build on JDK 17
-      skips them. On JDK 21 or later, mvn spotless:apply formats the sources.
+      skips them. On any JDK, mvn spotless:apply formats the sources.
     -->
     <profile>
       <id>static-analysis</id>

@@ -167,10 +167,14 @@ public interface Cells {
    * with an {@link OutcomeUnknownException}, the cell may exist until the session ends.
    *
    * <p>A lease with a time limit gives a cell a TTL. The cell ends sooner if this client closes or
-   * loses its session.
+   * loses its session. The end counts as a lost lease, so choose a harmless policy, and keep a
+   * reference to the lease, or it is reported as leaked.
    *
    * <pre>{@code
-   * Lease window = client.lock("window").atMostFor(Duration.ofMinutes(1)).acquire();
+   * Lease window = client.lock("window")
+   *     .onLoss(LossPolicy.report())
+   *     .atMostFor(Duration.ofMinutes(1))
+   *     .acquire();
    * client.cells().boundTo(window).compareAndSwap("calls", Expected.absent(), new byte[] {1});
    * }</pre>
    *

@@ -147,14 +147,15 @@ public interface LeaderLatch extends AutoCloseable {
    * {@link CoordinationClient#health()} lists the problem while it lasts.
    *
    * @return completes on the client's executor when the former leader's entry is known to be gone
-   *     from the store
+   *     from the store. The latch's task and listeners must not wait for that, because the drain
+   *     waits for them, and would time out
    */
   CompletableFuture<Void> resignAsync();
 
   /**
-   * Resigns like {@link #resignAsync()}, and waits for at most the drain time plus the request
-   * timeout. To avoid a deadlock, this method does not wait if it is called by a listener of this
-   * latch or by the work of the latch's task.
+   * Resigns like {@link #resignAsync()}, and waits for at most the drain time, the safety margin
+   * and the request timeout. To avoid a deadlock, this method does not wait if it is called by a
+   * listener of this latch or by the work of the latch's task.
    *
    * @throws InterruptedException if the thread is interrupted; the resignation continues
    */
@@ -176,11 +177,13 @@ public interface LeaderLatch extends AutoCloseable {
    * how long a leader that resigns or closes waits for its listeners and tasks to stop before it
    * releases the lease. The default is 10 seconds.
    *
-   * <p>If that time runs out after {@link #resign()}, a change of {@link #fitness} or the move of a
-   * shard, the lease is lost with {@link LossReason#AT_MOST_ELAPSED}. The next leader then waits
-   * until the work has returned, for at most the safety margin, and the loss policy acts only if
-   * the work still runs. If the session has less than that margin left, the policy acts at once.
-   * Closing, and a drain time of zero, release the lease even if the work still runs.
+   * <p>If that time runs out after {@link #resign()}, {@link SingletonTask.OnFailure#RESIGN}, a
+   * change of {@link #fitness} or the move of a shard, the lease is lost with {@link
+   * LossReason#AT_MOST_ELAPSED}. The next leader then waits until the work has returned, for at
+   * most the safety margin, and the loss policy acts only if the work still runs, as a listener
+   * does that waits for a blocked executor. If the session has less than that margin left, the
+   * policy acts at once. Closing, and a drain time of zero, release the lease even if the work
+   * still runs.
    *
    * @param bound the drain time
    * @return the latch

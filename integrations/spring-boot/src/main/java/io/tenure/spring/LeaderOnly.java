@@ -44,7 +44,8 @@ public @interface LeaderOnly {
   String name();
 
   /**
-   * How long the replica waits for the bean to stop before it releases the lease anyway.
+   * How long the replica waits for the bean to stop before it {@linkplain
+   * io.tenure.LeaderLatch#drainWithin gives up the lease} anyway.
    *
    * @return a duration such as {@code 30s}, or empty for the default of 10 seconds
    */

@@ -340,7 +340,9 @@ public final class QueuedLatch implements LeaderLatch, ClientResource {
     context.lane.execute(
         () -> resignForApplication().whenComplete((done, error) -> resigned.complete(null)));
     if (!context.dispatcher.isCallingFor(this)) {
-      context.await(resigned, drainNanos + context.config.requestTimeoutNanos());
+      context.await(
+          resigned,
+          drainNanos + context.config.safetyMarginNanos() + context.config.requestTimeoutNanos());
     }
   }
 
