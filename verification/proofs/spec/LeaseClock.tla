@@ -100,7 +100,7 @@ Tick ==
 
 (* The request by which a session comes to the name, or renews it. Its age *)
 (* is what the client's clock has counted since it was sent.               *)
-\* Code: SessionKeeper.openSession, LiveSession.sendHeartbeat
+\* Code: SessionKeeper.openSession, SessionRenewal.sendHeartbeat
 SendRequest(s) ==
   /\ step[s] # "over"
   /\ Cardinality(net[s]) < Underway
@@ -110,7 +110,7 @@ SendRequest(s) ==
 Proved(age) == Minus(TTL, Margin + (IF CountFrom = "sent" THEN age ELSE 0))
 
 (* Answers may come late and out of order. The deadline only moves forward. *)
-\* Code: SessionKeeper.opened, LiveSession.onHeartbeatSucceeded, LeaseDeadline.extend
+\* Code: SessionKeeper.opened, SessionRenewal.onHeartbeatSucceeded, LeaseDeadline.extend
 TakeAnswer(s) ==
   \E answer \in net[s] :
     LET proved == Proved(answer.age)
@@ -132,7 +132,7 @@ TakeAnswer(s) ==
 
 (* A timer of the client runs, at the deadline or long after it. What the  *)
 (* session still has on its way could at most make the store wait longer.  *)
-\* Code: LiveSession.watchDeadline, SessionKeeper.endExpiredSessions, SessionKeeper.end, HeldLease.lose
+\* Code: SessionRenewal.watchDeadline, SessionKeeper.endExpiredSessions, SessionKeeper.end, HeldLease.lose
 TellLoss(s) ==
   /\ step[s] = "granted"
   /\ left[s] = 0

@@ -8,7 +8,7 @@ import io.tenure.internal.execution.Names;
 import io.tenure.internal.expiry.RecordsQuarantine;
 import io.tenure.internal.expiry.ReportsHeartbeats;
 import io.tenure.internal.queue.GrantRule;
-import io.tenure.internal.queue.QueueObserver.QueueReader;
+import io.tenure.internal.queue.QueueReader;
 import io.tenure.internal.recipe.job.StoreJobs;
 import io.tenure.internal.session.BlockingStore;
 import io.tenure.internal.session.GenerationCell;

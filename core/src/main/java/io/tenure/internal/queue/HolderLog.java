@@ -3,7 +3,6 @@ package io.tenure.internal.queue;
 import io.tenure.Candidate;
 import io.tenure.CoordinationEvent;
 import io.tenure.internal.concurrent.Stages;
-import io.tenure.internal.queue.QueueObserver.QueueReader;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;

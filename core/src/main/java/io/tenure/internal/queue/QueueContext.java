@@ -2,7 +2,6 @@ package io.tenure.internal.queue;
 
 import io.tenure.internal.crash.CrashWatcher;
 import io.tenure.internal.execution.ClientConfig;
-import io.tenure.internal.queue.QueueObserver.QueueReader;
 import io.tenure.internal.session.SessionContext;
 import io.tenure.spi.StoreConnection;
 import io.tenure.spi.Traits;

@@ -26,12 +26,12 @@ public final class ReleasedEntries {
    * The revision of the entry that was last removed from each slot, in the order of the removals. A
    * slot is a queue together with one of the session's reusable entry ids.
    */
-  private final Map<LiveSession.SessionEntries.Slot, Long> revisions = new LinkedHashMap<>();
+  private final Map<SessionEntries.Slot, Long> revisions = new LinkedHashMap<>();
 
   ReleasedEntries() {}
 
   /** Notes that the store has confirmed the removal of an entry. */
-  public void add(LiveSession.SessionEntries.Slot slot, Entry removed) {
+  public void add(SessionEntries.Slot slot, Entry removed) {
     revisions.remove(slot);
     revisions.put(slot, removed.revision());
     if (revisions.size() > MAX_SLOTS) {
@@ -46,7 +46,7 @@ public final class ReleasedEntries {
    * @return a failure that describes the evidence, or empty if there is none
    */
   public Optional<StoreException> check(
-      LiveSession.SessionEntries.Slot slot, Enqueued answer, boolean repeated) {
+      SessionEntries.Slot slot, Enqueued answer, boolean repeated) {
     Long released = revisions.get(slot);
     Entry own = answer.self();
     boolean cameBack =

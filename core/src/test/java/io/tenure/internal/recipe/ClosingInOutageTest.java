@@ -9,7 +9,7 @@ import io.tenure.internal.execution.OwnWaits;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.Script;
 import io.tenure.internal.recipe.election.QueuedLatch;
-import io.tenure.internal.recipe.election.TermListeners.TermListener;
+import io.tenure.internal.recipe.election.TermListener;
 import io.tenure.internal.session.ScriptedStore;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;

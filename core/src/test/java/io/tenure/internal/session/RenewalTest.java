@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.CoordinationEvent;
 import io.tenure.LossReason;
 import io.tenure.internal.queue.Script;
-import io.tenure.internal.session.LiveSession.SessionEntries;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;

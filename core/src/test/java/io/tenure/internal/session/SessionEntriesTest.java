@@ -3,9 +3,8 @@ package io.tenure.internal.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.LossReason;
-import io.tenure.internal.session.LiveSession.SessionEntries;
-import io.tenure.internal.session.LiveSession.SessionEntries.Member;
-import io.tenure.internal.session.LiveSession.SessionEntries.Slot;
+import io.tenure.internal.session.SessionEntries.Member;
+import io.tenure.internal.session.SessionEntries.Slot;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueName;
 import java.util.ArrayList;

@@ -10,7 +10,6 @@ import io.tenure.internal.execution.Race;
 import io.tenure.internal.queue.Stage;
 import io.tenure.internal.queue.StagedStore;
 import io.tenure.internal.recipe.lock.QueuedLock;
-import io.tenure.internal.session.LiveSession.SessionEntries;
 import io.tenure.spi.StoreException;
 import java.util.ArrayList;
 import java.util.List;

@@ -10,7 +10,7 @@ final class SessionDefects {
           // The most common mistake: a late answer extends the deadline too far.
           CoreDefect.of(
                   "DEADLINE_FROM_THE_HEARTBEATS_ANSWER",
-                  "internal/session/LiveSession.java",
+                  "internal/session/SessionRenewal.java",
                   "session.deadline.extend(sentAtNanos, validity.toNanos(),"
                       + " context.ticker.read());",
                   "session.deadline.extend(context.ticker.read(), validity.toNanos(),"
@@ -61,7 +61,7 @@ final class SessionDefects {
           // k8s 23731: a renewal that finds no session is treated as a temporary failure.
           CoreDefect.of(
                   "SESSION_GONE_IS_RETRIED",
-                  "internal/session/LiveSession.java",
+                  "internal/session/SessionRenewal.java",
                   "if (context.sessions.endIfLost(session, e)) { return; } context.problems",
                   "context.problems")
               .inContract("Losses.theEndOfASessionIsNoticedWithoutAWatch"),
@@ -75,7 +75,7 @@ final class SessionDefects {
           // After an outage, names stay locked by the client's own former session.
           CoreDefect.of(
                   "FORMER_SESSION_IS_CLOSED_ONCE",
-                  "internal/session/SessionKeeper.java",
+                  "internal/session/SessionCloser.java",
                   "session::close,",
                   "() -> session.close().exceptionally(e -> null),")
               .inSchedules(

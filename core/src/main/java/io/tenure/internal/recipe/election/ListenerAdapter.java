@@ -8,7 +8,6 @@ import io.tenure.internal.execution.Dispatcher;
 import io.tenure.internal.execution.Problems;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.QueueContext;
-import io.tenure.internal.recipe.election.TermListeners.TermListener;
 import io.tenure.spi.ClientLog;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -16,7 +16,6 @@ import io.tenure.internal.execution.Identity;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.TermListeners.Drain;
-import io.tenure.internal.recipe.election.TermListeners.TermListener;
 import io.tenure.internal.session.Failures;
 import java.time.Duration;
 import java.util.List;

@@ -97,34 +97,6 @@ public final class TermListeners {
     all.forEach(TermListener::removed);
   }
 
-  /** Receives the start and end of each term, on behalf of a user's listener or a task. */
-  public interface TermListener {
-    void elected(HeldLease lease);
-
-    /** The future completes when this listener has stopped its work. */
-    CompletableFuture<Void> resigning(HeldLease lease);
-
-    /** An empty {@code loss} means that the lease was released. */
-    void ended(HeldLease lease, Optional<LossReason> loss);
-
-    /**
-     * Returns a future that completes on the lane when the work of a lost term has stopped or has
-     * used up its drain time. A closing latch waits for it.
-     */
-    default CompletableFuture<Void> lostTermDrained() {
-      return CompletableFuture.completedFuture(null);
-    }
-
-    /** Returns a future that completes when all notifications so far have been processed. */
-    CompletableFuture<Void> flushed();
-
-    /**
-     * Reports that the latch is closed or this listener was removed. No further notifications
-     * follow.
-     */
-    void removed();
-  }
-
   static final class Drain {
     private final CompletableFuture<Void> drained = new CompletableFuture<>();
 

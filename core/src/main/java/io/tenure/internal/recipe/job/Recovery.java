@@ -7,7 +7,7 @@ import io.tenure.SingletonTask;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.QueuedLatch;
-import io.tenure.internal.recipe.election.TermListeners.TermListener;
+import io.tenure.internal.recipe.election.TermListener;
 import io.tenure.internal.recipe.job.stored.CellContent;
 import io.tenure.internal.recipe.job.stored.CellKind;
 import io.tenure.internal.recipe.job.stored.JobCommands;

@@ -11,7 +11,7 @@ import io.tenure.internal.execution.Durations;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.QueuedLatch;
-import io.tenure.internal.recipe.election.TermListeners.TermListener;
+import io.tenure.internal.recipe.election.TermListener;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Scheduler;
 import java.time.Duration;

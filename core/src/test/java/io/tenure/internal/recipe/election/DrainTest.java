@@ -7,7 +7,6 @@ import io.tenure.LossReason;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.Stage;
 import io.tenure.internal.recipe.election.TermListeners.Drain;
-import io.tenure.internal.recipe.election.TermListeners.TermListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

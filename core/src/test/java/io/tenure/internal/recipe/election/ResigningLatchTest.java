@@ -13,7 +13,6 @@ import io.tenure.Subscription;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.Script;
 import io.tenure.internal.recipe.cell.StoreCells;
-import io.tenure.internal.recipe.election.TermListeners.TermListener;
 import io.tenure.internal.session.LiveSession;
 import io.tenure.internal.session.ScriptedStore;
 import io.tenure.spi.StoreException;

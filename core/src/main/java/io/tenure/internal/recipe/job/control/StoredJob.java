@@ -5,7 +5,7 @@ import io.tenure.JobStatus;
 import io.tenure.Versioned;
 import io.tenure.internal.execution.Identity;
 import io.tenure.internal.execution.Names;
-import io.tenure.internal.queue.QueueObserver.QueueReader;
+import io.tenure.internal.queue.QueueReader;
 import io.tenure.internal.recipe.job.stored.Announcements;
 import io.tenure.internal.recipe.job.stored.CellKind;
 import io.tenure.internal.recipe.job.stored.JobCommands;

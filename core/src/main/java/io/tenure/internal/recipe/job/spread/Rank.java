@@ -6,7 +6,7 @@ import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.Announcer;
 import io.tenure.internal.recipe.election.QueuedLatch;
-import io.tenure.internal.recipe.election.TermListeners.TermListener;
+import io.tenure.internal.recipe.election.TermListener;
 import io.tenure.spi.Scheduler;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
