@@ -63,7 +63,8 @@ module io.tenure.core {
   exports io.tenure.internal.queue to
       io.tenure.fencing,
       io.tenure.shedlock,
-      io.tenure.spring;
+      io.tenure.spring,
+      io.tenure.testkit;
   exports io.tenure.internal.tls to
       io.tenure.consul,
       io.tenure.etcd,
@@ -101,9 +102,6 @@ module io.tenure.core {
       io.tenure.testkit;
   exports io.tenure.internal.recipe.job to
       io.tenure.testkit.sim;
-  exports io.tenure.internal.recipe.lock to
-      io.tenure.spring,
-      io.tenure.testkit;
   exports io.tenure.internal.wrapper to
       io.tenure.micrometer,
       io.tenure.testkit.sim;

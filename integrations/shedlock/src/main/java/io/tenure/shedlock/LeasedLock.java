@@ -3,7 +3,7 @@ package io.tenure.shedlock;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.tenure.CoordinationClient;
-import io.tenure.internal.warning.IdleLeases;
+import io.tenure.internal.queue.InternalClient;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -59,7 +59,7 @@ final class LeasedLock extends AbstractSimpleLock {
     hold.end();
     Duration rest = lockConfiguration.getLockAtLeastFor().minus(age());
     if (end.complete(End.UNLOCKED) && !rest.isNegative()) {
-      if (client instanceof IdleLeases idle) {
+      if (client instanceof InternalClient idle) {
         idle.markIdle(hold.lease());
       }
       CompletableFuture.delayedExecutor(rest.toMillis() + 1, MILLISECONDS)

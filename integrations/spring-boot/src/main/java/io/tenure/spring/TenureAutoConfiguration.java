@@ -5,6 +5,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.tenure.ClientBuilder;
 import io.tenure.CoordinationClient;
 import io.tenure.SingletonTask;
+import io.tenure.internal.queue.InternalClient;
 import io.tenure.internal.spring.AnnotatedMethods;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.spring.Libraries;
@@ -23,7 +24,6 @@ import io.tenure.internal.spring.store.IdleTransactions;
 import io.tenure.internal.spring.store.MemoryStore;
 import io.tenure.internal.spring.store.MongoEventLoops;
 import io.tenure.internal.spring.store.MongoTransactions;
-import io.tenure.internal.warning.SetupWarnings;
 import io.tenure.jdbc.JdbcBackend;
 import io.tenure.micrometer.TenureMetrics;
 import io.tenure.mongodb.MongoBackend;
@@ -104,9 +104,9 @@ public class TenureAutoConfiguration {
       // classes.
       thread.setContextClassLoader(context.getClassLoader());
       CoordinationClient client = builder.build();
-      warnings.forEach(((SetupWarnings) client)::warnAboutSetup);
+      warnings.forEach(((InternalClient) client)::warnAboutSetup);
       if (!properties.singleProcess()) {
-        context.getBean(MemoryStore.class).reportTo(((SetupWarnings) client)::warnAboutSetup);
+        context.getBean(MemoryStore.class).reportTo(((InternalClient) client)::warnAboutSetup);
       }
       return client;
     } catch (IllegalArgumentException | IllegalStateException e) {

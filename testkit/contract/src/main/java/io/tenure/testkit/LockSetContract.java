@@ -15,7 +15,7 @@ import io.tenure.Lease;
 import io.tenure.LossReason;
 import io.tenure.fencing.FencingClaim;
 import io.tenure.fencing.InMemoryFencingGuard;
-import io.tenure.internal.recipe.lock.BatchLocks;
+import io.tenure.internal.queue.InternalClient;
 import io.tenure.spi.Entry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -242,7 +242,7 @@ abstract class LockSetContract extends ContractGroup {
   /** On etcd, a single attempt takes another path from 43 names on. */
   @Test
   void theLargestBatchesAreTriedAndAwaitedAsAWhole() throws InterruptedException {
-    BatchLocks a = (BatchLocks) clients.join("a").client();
+    InternalClient a = (InternalClient) clients.join("a").client();
     TestClient b = clients.join("b");
     int[] sizes =
         IntStream.of(42, 43, 64).map(it -> Math.min(it, a.maxNames())).distinct().toArray();

@@ -11,6 +11,7 @@ import io.tenure.internal.execution.Durations;
 import io.tenure.internal.queue.Contender;
 import io.tenure.internal.queue.GrantRule;
 import io.tenure.internal.queue.HeldLease;
+import io.tenure.internal.queue.InternalClient;
 import io.tenure.internal.queue.LeakDetector;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.warning.NoAnswerReports;
@@ -39,7 +40,7 @@ public final class QueuedLock implements DistributedLock, NoAnswerReports {
 
   /** Creates a lock that takes several names together, for {@code lockAll}. */
   public QueuedLock(QueueContext context, List<String> names) {
-    this(context, names, BatchLocks.MAX_NAMES);
+    this(context, names, InternalClient.MAX_NAMES);
   }
 
   public QueuedLock(QueueContext context, List<String> names, int maxNames) {

@@ -1,7 +1,7 @@
 package io.tenure.internal.spring;
 
 import io.tenure.CoordinationClient;
-import io.tenure.internal.warning.SetupWarnings;
+import io.tenure.internal.queue.InternalClient;
 import io.tenure.spi.ClientLog;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -17,7 +17,7 @@ public final class SetupMistakes {
   private static final ClientLog log = ClientLog.of("io.tenure.spring.LeaderScheduledTasks");
 
   private final Set<String> mistakes = new ConcurrentSkipListSet<>();
-  private final Set<SetupWarnings> clients = new CopyOnWriteArraySet<>();
+  private final Set<InternalClient> clients = new CopyOnWriteArraySet<>();
 
   /** Logs a configuration mistake once, and lists it in the health report. */
   public void warn(String mistake) {
@@ -37,7 +37,7 @@ public final class SetupMistakes {
    * client exists, and a warning must not create it.
    */
   public void listIn(CoordinationClient client) {
-    if (client instanceof SetupWarnings health && clients.add(health)) {
+    if (client instanceof InternalClient health && clients.add(health)) {
       mistakes.forEach(health::listInHealth);
     }
   }

@@ -4,7 +4,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.CoordinationException;
 import io.tenure.DistributedLock;
 import io.tenure.Lease;
-import io.tenure.internal.recipe.lock.BatchLocks;
+import io.tenure.internal.queue.InternalClient;
 import io.tenure.internal.spring.Fencing;
 import io.tenure.internal.warning.NoAnswerReports;
 import io.tenure.spring.LockNotAcquiredException;
@@ -67,7 +67,9 @@ final class LockInterceptors {
 
   /** Returns how many names a call can take. A wrapped client offers only {@code lockAll}. */
   int maxNames() {
-    return client.get() instanceof BatchLocks batches ? batches.maxNames() : BatchLocks.MAX_NAMES;
+    return client.get() instanceof InternalClient batches
+        ? batches.maxNames()
+        : InternalClient.MAX_NAMES;
   }
 
   /** Waits for the locks in the calling thread, and then runs the body. */

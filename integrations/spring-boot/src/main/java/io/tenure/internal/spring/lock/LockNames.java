@@ -1,9 +1,9 @@
 package io.tenure.internal.spring.lock;
 
-import static io.tenure.internal.recipe.lock.BatchLocks.MAX_NAMES;
+import static io.tenure.internal.queue.InternalClient.MAX_NAMES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.tenure.internal.recipe.lock.BatchLocks;
+import io.tenure.internal.queue.InternalClient;
 import io.tenure.spring.WithLock;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -196,7 +196,7 @@ final class LockNames {
               .formatted(maxNames));
       return CallNames.of(ofOlderReplicas);
     }
-    if (names.removeIf(name -> !ofOlderReplicas.contains(name) && !BatchLocks.isName(name))) {
+    if (names.removeIf(name -> !ofOlderReplicas.contains(name) && !InternalClient.isName(name))) {
       warnAboutUnnamed();
     }
     return new CallNames(List.copyOf(names), List.copyOf(ofOlderReplicas), List.of());

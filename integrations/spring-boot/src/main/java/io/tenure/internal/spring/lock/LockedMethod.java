@@ -5,7 +5,7 @@ import io.tenure.DistributedLock;
 import io.tenure.internal.address.SettingText;
 import io.tenure.internal.address.SuspiciousNames;
 import io.tenure.internal.queue.GrantRule;
-import io.tenure.internal.recipe.lock.BatchLocks;
+import io.tenure.internal.queue.InternalClient;
 import io.tenure.internal.spring.AsyncResults;
 import io.tenure.internal.spring.KotlinMethods;
 import io.tenure.spring.WithLock;
@@ -118,7 +118,7 @@ record LockedMethod(
 
   DistributedLock lock(CoordinationClient client, List<String> wanted) {
     DistributedLock all =
-        wanted.size() > BatchLocks.MAX_NAMES && client instanceof BatchLocks batches
+        wanted.size() > InternalClient.MAX_NAMES && client instanceof InternalClient batches
             ? batches.lockBatch(wanted)
             : client.lockAll(wanted);
     return holders == ANY_NUMBER ? all.shared() : all.sharedBy(holders);

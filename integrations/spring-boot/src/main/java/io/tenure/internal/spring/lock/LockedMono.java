@@ -5,7 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationException;
 import io.tenure.Lease;
-import io.tenure.internal.concurrent.CallbackThreads;
+import io.tenure.internal.queue.InternalClient;
 import io.tenure.spi.DaemonThread;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +87,7 @@ final class LockedMono {
    * client's few callback threads nor the thread of a sibling or a timer.
    */
   private void resume(Runnable next) {
-    if (client.get() instanceof CallbackThreads callbacks) {
+    if (client.get() instanceof InternalClient callbacks) {
       callbacks.runBlocking("@WithLock", next);
     } else {
       DaemonThread.of("tenure-locked-call", next).start();

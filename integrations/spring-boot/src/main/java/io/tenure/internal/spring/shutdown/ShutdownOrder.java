@@ -3,7 +3,7 @@ package io.tenure.internal.spring.shutdown;
 import static java.util.Objects.requireNonNull;
 
 import io.tenure.CoordinationClient;
-import io.tenure.internal.concurrent.CallbackThreads;
+import io.tenure.internal.queue.InternalClient;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -98,7 +98,7 @@ public final class ShutdownOrder
     Set<String> older = new HashSet<>();
     for (String name : names) {
       Object bean = beans().getSingleton(name);
-      if (bean instanceof CallbackThreads client) {
+      if (bean instanceof InternalClient client) {
         client.leaveExecutor();
       }
       // Destroying a bean destroys its dependents. With @Lazy these can be older, and Spring takes

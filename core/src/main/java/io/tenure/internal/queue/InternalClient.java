@@ -1,0 +1,56 @@
+package io.tenure.internal.queue;
+
+import io.tenure.CoordinationClient;
+import io.tenure.DistributedLock;
+import io.tenure.Lease;
+import io.tenure.internal.execution.Names;
+import java.util.List;
+
+/**
+ * What Tenure's own client offers to the integrations beyond {@link CoordinationClient}. An
+ * application's wrapper of a client lacks it. Any thread may call these methods.
+ */
+public interface InternalClient {
+  /** The limit of {@code lockAll}, which every store supports. */
+  int MAX_NAMES = 16;
+
+  /** The limit on a store that {@linkplain io.tenure.spi.Backend#takesLargeBatches takes more}. */
+  int MAX_NAMES_IN_LARGE_BATCH = 64;
+
+  /** Returns which of the two limits applies to this client's store. */
+  int maxNames();
+
+  /** Like {@code lockAll}, for up to {@link #maxNames} names. */
+  DistributedLock lockBatch(List<String> names);
+
+  /** Tells whether a lock can have this name. */
+  static boolean isName(String text) {
+    try {
+      Names.segment(text, "a lock's name");
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
+    }
+  }
+
+  /** Logs a warning, and lists it in the health report for as long as the client is open. */
+  void warnAboutSetup(String sentence);
+
+  /** Like {@link #warnAboutSetup}, for a warning that the caller has already logged. */
+  void listInHealth(String sentence);
+
+  /** Keeps a lease out of the warning that the client was closed while locks were in use. */
+  void markIdle(Lease lease);
+
+  /**
+   * Runs user code that may block, on the user's executor or else on a pool that grows. The code
+   * runs even if the client is closed.
+   */
+  void runBlocking(String where, Runnable call);
+
+  /**
+   * Moves later callbacks from the user's executor, if there is one, to the fallback thread. An
+   * executor that shuts down before the client may drop them silently.
+   */
+  void leaveExecutor();
+}
