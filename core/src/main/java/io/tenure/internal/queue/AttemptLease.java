@@ -1,9 +1,7 @@
 package io.tenure.internal.queue;
 
-import io.tenure.FencingToken;
 import io.tenure.Lease;
 import io.tenure.LeaseLostException;
-import io.tenure.LossReason;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * when the attempt is stuck, or returns after its time limit or a cancel. It then behaves like a
  * released lease, while the term may go on. It is thread-safe.
  */
-public final class AttemptLease implements Lease {
+public final class AttemptLease implements LeaseView {
   private final HeldLease term;
   private final Optional<String> key;
   private final CompletableFuture<Void> stuck = new CompletableFuture<>();
@@ -64,13 +62,8 @@ public final class AttemptLease implements Lease {
   }
 
   @Override
-  public String name() {
-    return term.name();
-  }
-
-  @Override
-  public FencingToken token() {
-    return term.token();
+  public Lease whole() {
+    return term;
   }
 
   @Override
@@ -88,12 +81,6 @@ public final class AttemptLease implements Lease {
     term.ensureHeld(atLeast);
     refuseIfEnded(this);
     return this;
-  }
-
-  /** Only the loss of the term counts, because an application may stop all its work at a loss. */
-  @Override
-  public CompletionStage<LossReason> lost() {
-    return term.lost();
   }
 
   @Override

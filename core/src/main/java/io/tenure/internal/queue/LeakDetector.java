@@ -1,16 +1,12 @@
 package io.tenure.internal.queue;
 
 import io.tenure.CoordinationEvent;
-import io.tenure.FencingToken;
 import io.tenure.Lease;
-import io.tenure.LossReason;
 import io.tenure.internal.execution.Durations;
 import io.tenure.internal.execution.EventLog;
 import io.tenure.spi.ClientLog;
 import java.lang.ref.PhantomReference;
 import java.lang.ref.ReferenceQueue;
-import java.time.Duration;
-import java.util.concurrent.CompletionStage;
 
 /**
  * Reports leases that an application has dropped without closing them, and callers that may be
@@ -110,60 +106,16 @@ public final class LeakDetector {
    * HeldLease}, so that {@link LeakDetector} can detect handles that were dropped without being
    * closed.
    */
-  public static final class LeaseHandle implements Lease {
+  public static final class LeaseHandle implements LeaseView {
     private final HeldLease lease;
 
     LeaseHandle(HeldLease lease) {
       this.lease = lease;
     }
 
-    /**
-     * Returns the lease behind a handle. A lease from a latch has no handle and is returned as it
-     * is.
-     */
-    public static Lease unwrap(Lease lease) {
-      return lease instanceof LeaseHandle handle ? handle.lease : lease;
-    }
-
     @Override
-    public String name() {
-      return lease.name();
-    }
-
-    @Override
-    public FencingToken token() {
-      return lease.token();
-    }
-
-    @Override
-    public boolean isHeld() {
-      return lease.isHeld();
-    }
-
-    @Override
-    public Duration remaining() {
-      return lease.remaining();
-    }
-
-    @Override
-    public Lease ensureHeld(Duration atLeast) {
-      lease.ensureHeld(atLeast);
-      return this;
-    }
-
-    @Override
-    public CompletionStage<LossReason> lost() {
-      return lease.lost();
-    }
-
-    @Override
-    public CompletionStage<Void> releaseAsync() {
-      return lease.releaseAsync();
-    }
-
-    @Override
-    public void close() {
-      lease.close();
+    public Lease whole() {
+      return lease;
     }
 
     @Override

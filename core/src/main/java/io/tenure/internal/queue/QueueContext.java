@@ -3,13 +3,17 @@ package io.tenure.internal.queue;
 import io.tenure.internal.crash.CrashWatcher;
 import io.tenure.internal.execution.ClientConfig;
 import io.tenure.internal.session.SessionContext;
+import io.tenure.spi.Detail;
+import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreConnection;
+import io.tenure.spi.StoreException;
 import io.tenure.spi.Traits;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -60,6 +64,11 @@ public final class QueueContext extends SessionContext {
    */
   public <T> T shared(Class<T> type, Function<QueueContext, T> create) {
     return type.cast(shared.computeIfAbsent(type, any -> create.apply(this)));
+  }
+
+  /** Reads an election's entries with their payloads once. Only the lane may call this method. */
+  public void readElection(String name, Consumer<QueueView> done, Consumer<StoreException> failed) {
+    calls.call(() -> store.read(names.election(name), Detail.PAYLOADS), done, failed);
   }
 
   @Override

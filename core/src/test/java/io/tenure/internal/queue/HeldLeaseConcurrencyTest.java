@@ -7,7 +7,6 @@ import io.tenure.Lease;
 import io.tenure.LossReason;
 import io.tenure.internal.execution.Interleavings;
 import io.tenure.internal.execution.Race;
-import io.tenure.internal.queue.LeakDetector.LeaseHandle;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.List;
@@ -113,7 +112,7 @@ class HeldLeaseConcurrencyTest {
     CompletableFuture<Lease> granted = stage.lock(limitNanos).acquireAsync();
     stage.callUsers();
     stage.events.clear();
-    return (HeldLease) LeaseHandle.unwrap(granted.getNow(null));
+    return (HeldLease) LeaseView.unwrap(granted.getNow(null));
   }
 
   /** A client that holds one lock, and everything that can end its lease. */

@@ -7,7 +7,7 @@ import io.tenure.CoordinationException;
 import io.tenure.DistributedLock;
 import io.tenure.Lease;
 import io.tenure.internal.queue.HeldLease;
-import io.tenure.internal.queue.LeakDetector.LeaseHandle;
+import io.tenure.internal.queue.LeaseView;
 import java.util.Optional;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.LockConfiguration;
@@ -95,7 +95,7 @@ public final class TenureLockProvider implements ExtensibleLockProvider {
     // The lease is kept after the job until lockAtLeastFor has passed. With
     // LossPolicy.interruptScope(), its loss could interrupt this thread in the middle of other
     // work.
-    if (LeaseHandle.unwrap(lease) instanceof HeldLease held) {
+    if (LeaseView.unwrap(lease) instanceof HeldLease held) {
       held.leftBy(Thread.currentThread());
     }
     return new LeasedLock(client, wanted, new Hold(lease));

@@ -13,11 +13,11 @@ import io.tenure.LeaseLostException;
 import io.tenure.Versioned;
 import io.tenure.WriteResult;
 import io.tenure.internal.crash.CrashWatcher;
-import io.tenure.internal.queue.AttemptLease;
 import io.tenure.internal.queue.Contender;
 import io.tenure.internal.queue.HeldLease;
 import io.tenure.internal.queue.LeakDetector.LeaseHandle;
 import io.tenure.internal.queue.LeasePart;
+import io.tenure.internal.queue.LeaseView;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.queue.QueueEntry;
 import io.tenure.internal.session.Failures;
@@ -195,12 +195,10 @@ public final class StoreCells implements Cells {
   }
 
   private Guard own(Lease lease) {
-    Lease given = LeaseHandle.unwrap(requireNonNull(lease, "lease"));
-    Lease whole = given instanceof AttemptLease view ? view.term() : given;
-    if (given instanceof LeasePart part) {
-      whole = LeaseHandle.unwrap(part.whole());
-    }
-    if (whole instanceof HeldLease held && held.context == context) {
+    // Keeping a handle would hide its leak. Any other view may end before its lease, so it stays.
+    Lease given =
+        requireNonNull(lease, "lease") instanceof LeaseHandle handle ? handle.whole() : lease;
+    if (LeaseView.unwrap(given) instanceof HeldLease held && held.context == context) {
       if (given.name().contains(Contender.Terms.SEPARATOR)) {
         throw new IllegalArgumentException(
             "cells can be guarded by the lease of one name only, not by " + lease);

@@ -7,7 +7,7 @@ import io.tenure.ClientClosedException;
 import io.tenure.Lease;
 import io.tenure.LossReason;
 import io.tenure.internal.queue.HeldLease;
-import io.tenure.internal.queue.LeakDetector.LeaseHandle;
+import io.tenure.internal.queue.LeaseView;
 import io.tenure.internal.queue.Script;
 import io.tenure.internal.session.ScriptedStore;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +23,7 @@ class LockCallClosingTest {
     CompletableFuture<Lease> result = lock.acquireAsync();
     store.enqueued(1, 7);
     script.callUsers();
-    return (HeldLease) LeaseHandle.unwrap(Script.now(result));
+    return (HeldLease) LeaseView.unwrap(Script.now(result));
   }
 
   @Test

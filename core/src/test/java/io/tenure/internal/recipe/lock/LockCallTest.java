@@ -10,7 +10,7 @@ import io.tenure.CoordinationEvent;
 import io.tenure.Lease;
 import io.tenure.LossReason;
 import io.tenure.internal.queue.HeldLease;
-import io.tenure.internal.queue.LeakDetector.LeaseHandle;
+import io.tenure.internal.queue.LeaseView;
 import io.tenure.internal.queue.Script;
 import io.tenure.internal.session.ScriptedStore;
 import io.tenure.spi.ClientLog;
@@ -35,7 +35,7 @@ public class LockCallTest {
     CompletableFuture<Lease> result = lock.acquireAsync();
     store.enqueued(1, 7);
     script.callUsers();
-    return (HeldLease) LeaseHandle.unwrap(Script.now(result));
+    return (HeldLease) LeaseView.unwrap(Script.now(result));
   }
 
   private void assertNothingIsLeft() {

@@ -5,7 +5,6 @@ import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.job.leader.Signal;
 import io.tenure.internal.recipe.task.TaskTerm;
 import io.tenure.spi.ClientLog;
-import io.tenure.spi.Detail;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -66,8 +65,8 @@ final class BarredKeys {
       return;
     }
     String name = term.lease.name();
-    context.calls.call(
-        () -> context.store.read(context.names.election(name), Detail.PAYLOADS),
+    context.readElection(
+        name,
         queue -> {
           hasStandby = queue.entries().size() > 1;
           signal.raise();

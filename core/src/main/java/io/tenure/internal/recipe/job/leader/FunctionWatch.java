@@ -6,7 +6,6 @@ import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.QueuedLatch;
 import io.tenure.internal.recipe.task.TaskTerm;
 import io.tenure.spi.ClientLog;
-import io.tenure.spi.Detail;
 import io.tenure.spi.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
@@ -95,8 +94,8 @@ public final class FunctionWatch {
   }
 
   private void lookForStandby(TaskTerm term) {
-    context.calls.call(
-        () -> context.store.read(context.names.election(latch.name()), Detail.PAYLOADS),
+    context.readElection(
+        latch.name(),
         queue -> {
           if (queue.entries().size() > 1 && isWaiting(term)) {
             giveWay(term);

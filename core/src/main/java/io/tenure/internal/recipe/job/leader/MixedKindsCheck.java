@@ -6,7 +6,6 @@ import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.QueuedLatch;
 import io.tenure.internal.recipe.job.stored.Announcements;
 import io.tenure.spi.ClientLog;
-import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.Scheduler;
 import java.util.List;
@@ -41,10 +40,7 @@ public final class MixedKindsCheck {
     context.lane.execute(
         () -> {
           if (isOpen()) {
-            context.calls.call(
-                () -> context.store.read(context.names.election(name), Detail.PAYLOADS),
-                view -> show(view.entries()),
-                e -> checkLater());
+            context.readElection(name, view -> show(view.entries()), e -> checkLater());
           }
         });
   }

@@ -4,7 +4,6 @@ import io.tenure.internal.concurrent.Backoff;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.QueuedLatch;
 import io.tenure.internal.recipe.election.WakeMarks;
-import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import io.tenure.spi.Scheduler;
 import io.tenure.spi.StoreException;
@@ -49,10 +48,7 @@ final class LeaderCall {
   private void readQueue() {
     retry.cancel();
     if (isWaiting()) {
-      context.calls.call(
-          () -> context.store.read(context.names.election(latch.name()), Detail.PAYLOADS),
-          queue -> wakeLeader(queue.entries()),
-          this::failed);
+      context.readElection(latch.name(), queue -> wakeLeader(queue.entries()), this::failed);
     }
   }
 

@@ -5,7 +5,6 @@ import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.job.stored.Announcements;
 import io.tenure.internal.recipe.task.TaskTerm;
 import io.tenure.spi.ClientLog;
-import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
 import java.time.Duration;
 import java.time.Instant;
@@ -81,8 +80,8 @@ public final class Mover {
     CompletableFuture<Optional<List<Entry>>> answer = new CompletableFuture<>();
     context.lane.execute(
         () ->
-            context.calls.call(
-                () -> context.store.read(context.names.election(name), Detail.PAYLOADS),
+            context.readElection(
+                name,
                 queue -> answer.complete(Optional.of(queue.entries())),
                 e -> {
                   log.debug("job '{}': the ranks of its standbys cannot be read yet", name, e);
