@@ -1,6 +1,7 @@
 package io.tenure.internal.execution;
 
 import io.tenure.Health;
+import io.tenure.spi.ClientLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,5 +47,41 @@ public final class Problems {
 
   public List<String> sentences() {
     return present.values().stream().map(Problem::sentence).toList();
+  }
+
+  /** Returns the handle for a problem that is logged as well as listed. */
+  public Warning warning(String key, ClientLog log) {
+    return new Warning(key, log);
+  }
+
+  /** A problem that is logged once, however often it is reported. Only the lane may use it. */
+  public final class Warning {
+    private final String key;
+    private final ClientLog log;
+    private boolean isLogged;
+
+    private Warning(String key, ClientLog log) {
+      this.key = key;
+      this.log = log;
+    }
+
+    public void report(String sentence) {
+      Problems.this.report(key, sentence);
+      if (!isLogged) {
+        isLogged = true;
+        log.warn("{}", sentence);
+      }
+    }
+
+    /** Stops listing the problem. If it comes back, it is not logged again. */
+    public void unlist() {
+      Problems.this.clear(key);
+    }
+
+    /** Ends the problem, so that the next report counts as a new one. */
+    public void clear() {
+      unlist();
+      isLogged = false;
+    }
   }
 }

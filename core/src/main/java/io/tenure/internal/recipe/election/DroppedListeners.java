@@ -13,14 +13,12 @@ import java.util.Set;
 final class DroppedListeners {
   private static final ClientLog log = ClientLog.of(LeaderLatch.class);
 
-  private final Problems problems;
+  private final Problems.Warning warning;
   private final Set<LeaderLatch> unstartedWithListener = new HashSet<>();
   private final Set<LeaderLatch> startedWithoutListener = new HashSet<>();
-  private final String problem = "dropped listeners " + System.identityHashCode(this);
-  private boolean hasWarned;
 
   DroppedListeners(Problems problems) {
-    this.problems = problems;
+    this.warning = problems.warning("dropped listeners " + System.identityHashCode(this), log);
   }
 
   void update(LeaderLatch copy, QueuedLatch.Phase phase, boolean hasListener) {
@@ -32,7 +30,7 @@ final class DroppedListeners {
       startedWithoutListener.add(copy);
     }
     if (unstartedWithListener.isEmpty() || startedWithoutListener.isEmpty()) {
-      problems.clear(problem);
+      warning.unlist();
     } else {
       report(copy.name());
     }
@@ -42,10 +40,6 @@ final class DroppedListeners {
     String sentence =
         "election '%s': a listener is never called, because it was added to another copy of the latch than the started one; drainWithin, onLoss and fitness return a copy without listeners, so call them before addListener and start"
             .formatted(name);
-    problems.report(problem, sentence);
-    if (!hasWarned) {
-      hasWarned = true;
-      log.warn("{}", sentence);
-    }
+    warning.report(sentence);
   }
 }

@@ -3,6 +3,7 @@ package io.tenure.internal.recipe.election;
 import io.tenure.LeaderLatch;
 import io.tenure.internal.concurrent.Backoff;
 import io.tenure.internal.execution.Context;
+import io.tenure.internal.execution.Problems;
 import io.tenure.spi.ClientLog;
 import io.tenure.spi.Scheduler;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,7 @@ final class ShortTerms {
   private final Context context;
   private final String what;
   private final Backoff backoff;
+  private final Problems.Warning warning;
   private long streak;
   private long electedAtNanos;
   private Scheduler.Cancellable recovery = () -> {};
@@ -31,6 +33,7 @@ final class ShortTerms {
   ShortTerms(Context context, String what) {
     this.context = context;
     this.what = what;
+    this.warning = context.problems.warning("short terms of " + what, log);
     this.backoff = Backoff.forRetries(context.scheduler, MAX_PAUSE_NANOS);
   }
 
@@ -65,12 +68,9 @@ final class ShortTerms {
     String sentence =
         what
             + ": the application or a failing task keeps giving up leadership within a second, so this replica pauses for up to 2 s before it rejoins; check why its work does not start, or use a lock for short turns";
-    if (streak == PAUSED_FROM) {
-      log.warn("{}", sentence);
-    }
-    context.problems.report(problem(), sentence);
+    warning.report(sentence);
     listing.cancel();
-    listing = context.after(LISTED_NANOS, () -> context.problems.clear(problem()));
+    listing = context.after(LISTED_NANOS, warning::unlist);
   }
 
   void reset() {
@@ -78,10 +78,6 @@ final class ShortTerms {
     backoff.reset();
     recovery.cancel();
     listing.cancel();
-    context.problems.clear(problem());
-  }
-
-  private String problem() {
-    return "short terms of " + what;
+    warning.clear();
   }
 }

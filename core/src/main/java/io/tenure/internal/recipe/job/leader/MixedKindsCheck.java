@@ -2,6 +2,7 @@ package io.tenure.internal.recipe.job.leader;
 
 import io.tenure.SingletonTask;
 import io.tenure.internal.execution.Identity;
+import io.tenure.internal.execution.Problems;
 import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.QueuedLatch;
 import io.tenure.internal.recipe.job.stored.Announcements;
@@ -23,7 +24,7 @@ public final class MixedKindsCheck {
   private final QueueContext context;
   private final String name;
   private final boolean hasKeys;
-  private final String problem;
+  private final Problems.Warning warning;
   private Scheduler.Cancellable again = () -> {};
   private boolean isClosed;
 
@@ -31,7 +32,7 @@ public final class MixedKindsCheck {
     this.context = latch.context();
     this.name = latch.name();
     this.hasKeys = hasKeys;
-    this.problem = "kinds of '" + name + "'";
+    this.warning = context.problems.warning("kinds of '" + name + "'", log);
     latch.closed().thenRun(() -> context.lane.execute(this::close));
   }
 
@@ -53,7 +54,7 @@ public final class MixedKindsCheck {
             .map(Announcements::replica)
             .toList();
     if (others.isEmpty() || !isOpen()) {
-      context.problems.clear(problem);
+      warning.clear();
       return;
     }
     String sentence =
@@ -63,10 +64,7 @@ public final class MixedKindsCheck {
                 hasKeys ? "keys" : "no keys",
                 hasKeys ? "none" : "has keys",
                 String.join(", ", others));
-    if (context.problems.sentence(problem).isEmpty()) {
-      log.warn("{}", sentence);
-    }
-    context.problems.report(problem, sentence);
+    warning.report(sentence);
     checkLater();
   }
 
@@ -84,6 +82,6 @@ public final class MixedKindsCheck {
   private void close() {
     isClosed = true;
     again.cancel();
-    context.problems.clear(problem);
+    warning.clear();
   }
 }
