@@ -25,14 +25,13 @@ MOVED = {
     ROOT / "README.md": "index.md",
     INDEX: "contents.md",
     ROOT / "CHANGELOG.md": "changelog.md",
-    ROOT / "UPGRADING-FROM-COMMITS.md": "upgrading-from-commits.md",
     ROOT / "CONTRIBUTING.md": "contributing.md",
     ROOT / "verification/proofs/spec/README.md": "internals/models.md",
 }
 
 # These pages mention every subject, so their sections would push the answers down in the results.
 NOT_SEARCHED = re.compile(
-    r"(contents|changelog|contributing|upgrading-from-commits|internals/(?!design|your-own-store).*)\.md"
+    r"(contents|changelog|contributing|internals/(?!design|your-own-store).*)\.md"
 )
 
 LINK = re.compile(r"\[(?P<text>[^\[\]]*)\]\((?!https?:)(?P<path>[^)\s#]+)(?P<anchor>#[^)]*)?\)")
@@ -81,7 +80,7 @@ def copy_page(page: Path, place: str) -> None:
 def navigation(pages: set[str]) -> list[dict[str, object]]:
     """Makes a group of each section of the index, with the pages that it is the first to link to."""
     groups: list[dict[str, object]] = [{"Overview": "index.md"}]
-    left = pages - {"index.md", "contents.md", "upgrading-from-commits.md"}
+    left = pages - {"index.md", "contents.md", "internals/upgrading-from-commits.md"}
     for section in INDEX.read_text(encoding="utf-8").split("\n## ")[1:]:
         entries = []
         for link in LINK.finditer(section):
