@@ -1,7 +1,6 @@
 package io.tenure.fencing;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.sql.SQLException;
 import org.junit.jupiter.api.Nested;
@@ -21,7 +20,9 @@ class PostgresFencingTest extends JdbcFencingContract {
     try (FencedDatabase database = FencedDatabase.on(server());
         var pool = Pools.of(database, 1, true)) {
       GuardedDatabase.Work<SQLException> work =
-          tx -> catchThrowable(() -> FencedDatabase.execute(tx, "SELECT 1 / 0"));
+          tx ->
+              assertThatThrownBy(() -> FencedDatabase.execute(tx, "SELECT 1 / 0"))
+                  .hasMessageContaining("division by zero");
 
       assertThatThrownBy(() -> GuardedDatabase.using(pool).run(new TestLease("r", 1), work))
           .hasMessageContaining("transaction is aborted");

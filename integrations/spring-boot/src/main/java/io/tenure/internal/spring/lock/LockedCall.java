@@ -136,7 +136,7 @@ public final class LockedCall {
   SortedMap<String, Lease> leases() {
     SortedMap<String, Lease> leases = new TreeMap<>();
     holds.forEach((name, hold) -> leases.put(name, hold.lease));
-    redundant.forEach(leases::remove);
+    leases.keySet().removeAll(redundant);
     return leases;
   }
 
