@@ -46,12 +46,12 @@ final class Entries {
 
   /**
    * Like {@link #NOTIFY_WAITER}, but if a session removes its own entry from a lock, and the next
-   * entry is exclusive, only the client of that <i>heir</i> is notified. Nobody behind it can be
-   * granted, and nobody observes a lock.
+   * entry is exclusive, only the client of that <i>heir</i> is notified. No later waiter can be
+   * granted, and locks have no observers.
    *
    * <p>All clients are notified if the heir's row is being changed, as when its session is ended
    * without the queue's lock, because the waiter behind it may then be watching the removed entry.
-   * They are also notified for the session of an earlier version, which names no channel.
+   * They are also notified if the heir's session names no channel.
    */
   private static final String NOTIFY_HEIR =
       """

@@ -20,7 +20,7 @@ final class LimitedTransaction implements AutoCloseable {
   private static final ClientLog log = ClientLog.of(GuardedDatabase.class);
 
   /*
-   * A session is not idle while the server sends a result that nobody reads, or runs a statement for
+   * A session is not idle while the server sends a result to a frozen client, or runs a statement for
    * a client that has died. The second and third settings cover those cases, but not all systems
    * have them. All three end with the transaction, so they are safe behind PgBouncer.
    */

@@ -31,7 +31,7 @@ final class WaitWarning {
     return () -> ended.complete(true);
   }
 
-  /** A wait is checked repeatedly, so that a warning of another one cannot hide it for good. */
+  /** The check repeats, because the throttle may suppress the first warning about this wait. */
   private void warnLater(String resource, CompletableFuture<Boolean> ended, long waitedSeconds) {
     ended
         .copy()

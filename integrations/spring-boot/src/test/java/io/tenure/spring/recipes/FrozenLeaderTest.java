@@ -192,7 +192,7 @@ class FrozenLeaderTest {
         JdbcTemplate operator = new JdbcTemplate(source);
         List<String> blocking = List.of();
         while (blocking.isEmpty() && !waiting.isDone()) {
-          // InnoDB refreshes its list of waits only if nobody has read it for 0.1 s.
+          // InnoDB refreshes its list of waits only after 0.1 s without a read.
           Thread.sleep(200);
           blocking =
               operator.query(
