@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * when the attempt is stuck, or returns after its time limit or a cancel. It then behaves like a
  * released lease, while the term may go on. It is thread-safe.
  */
-public final class AttemptLease implements LeaseView {
+public final class AttemptLease extends LeaseView {
   private final HeldLease term;
   private final Optional<String> key;
   private final CompletableFuture<Void> stuck = new CompletableFuture<>();
@@ -22,6 +22,7 @@ public final class AttemptLease implements LeaseView {
   private volatile Optional<String> end = Optional.empty();
 
   public AttemptLease(HeldLease term, Optional<String> key) {
+    super(term);
     this.term = term;
     this.key = key;
   }
@@ -59,11 +60,6 @@ public final class AttemptLease implements LeaseView {
   /** Runs an action once the attempt is stuck. It runs as a listener does, so it may block. */
   public void whenStuck(Runnable action) {
     stuck.thenRun(() -> term.context.dispatcher.serial(this, "stuck key").execute(action));
-  }
-
-  @Override
-  public Lease whole() {
-    return term;
   }
 
   @Override

@@ -106,21 +106,14 @@ public final class LeakDetector {
    * HeldLease}, so that {@link LeakDetector} can detect handles that were dropped without being
    * closed.
    */
-  public static final class LeaseHandle implements LeaseView {
-    private final HeldLease lease;
-
+  public static final class LeaseHandle extends LeaseView {
     LeaseHandle(HeldLease lease) {
-      this.lease = lease;
-    }
-
-    @Override
-    public Lease whole() {
-      return lease;
+      super(lease);
     }
 
     @Override
     public String toString() {
-      return lease.toString();
+      return whole().toString();
     }
   }
 }

@@ -6,39 +6,50 @@ import io.tenure.LossReason;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 
-/** A lease that forwards to another one, except where it shows less of it. */
-public interface LeaseView extends Lease {
+/**
+ * A lease that forwards to another one, except where it shows less of it. This is a class, so that
+ * an application's proxy of a lease does not pass for a view.
+ */
+public abstract class LeaseView implements Lease {
+  private final Lease whole;
+
+  LeaseView(Lease whole) {
+    this.whole = whole;
+  }
+
   /** Returns the lease to which this view forwards. */
-  Lease whole();
+  public final Lease whole() {
+    return whole;
+  }
 
   /** Returns the lease behind all views. It may still be held when a view has ended. */
-  static Lease unwrap(Lease lease) {
-    return lease instanceof LeaseView view ? unwrap(view.whole()) : lease;
+  public static Lease unwrap(Lease lease) {
+    return lease instanceof LeaseView view ? unwrap(view.whole) : lease;
   }
 
   @Override
-  default String name() {
-    return whole().name();
+  public String name() {
+    return whole.name();
   }
 
   @Override
-  default FencingToken token() {
-    return whole().token();
+  public FencingToken token() {
+    return whole.token();
   }
 
   @Override
-  default boolean isHeld() {
-    return whole().isHeld();
+  public boolean isHeld() {
+    return whole.isHeld();
   }
 
   @Override
-  default Duration remaining() {
-    return whole().remaining();
+  public Duration remaining() {
+    return whole.remaining();
   }
 
   @Override
-  default Lease ensureHeld(Duration atLeast) {
-    whole().ensureHeld(atLeast);
+  public Lease ensureHeld(Duration atLeast) {
+    whole.ensureHeld(atLeast);
     return this;
   }
 
@@ -47,17 +58,17 @@ public interface LeaseView extends Lease {
    * loss.
    */
   @Override
-  default CompletionStage<LossReason> lost() {
-    return whole().lost();
+  public CompletionStage<LossReason> lost() {
+    return whole.lost();
   }
 
   @Override
-  default CompletionStage<Void> releaseAsync() {
-    return whole().releaseAsync();
+  public CompletionStage<Void> releaseAsync() {
+    return whole.releaseAsync();
   }
 
   @Override
-  default void close() {
-    whole().close();
+  public void close() {
+    whole.close();
   }
 }
