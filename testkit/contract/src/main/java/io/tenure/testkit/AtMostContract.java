@@ -113,7 +113,6 @@ abstract class AtMostContract extends ContractGroup {
     TestClient a = clients.joinShortLived("a");
     Lease first = a.lock("x").atMostFor(Duration.ofDays(1)).acquire();
     CompletableFuture<Lease> second = clients.join("b").lock("x").acquireAsync();
-    awaitEntries(lockQueue("x"), 2);
     a.faults().each(StoreCall.HEARTBEAT).fail(Outcome.UNKNOWN);
 
     assertThat(answer(first.lost())).isEqualTo(LossReason.EXPIRED);
