@@ -126,6 +126,8 @@ class RedisClusterModeTest {
 
   private static void awaitReplica(StoreServer primary) {
     eventually(() -> assertThat(run(primary, "INFO", "replication")).contains("state=online"));
+    // A primary ignores a request to fail over until the cluster bus has told it of its replica.
+    eventually(() -> assertThat(run(primary, "CLUSTER", "NODES")).contains(" slave "));
   }
 
   private static CoordinationClient client(String address) {
