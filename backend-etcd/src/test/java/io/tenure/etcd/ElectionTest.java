@@ -43,8 +43,6 @@ class ElectionTest {
             CoordinationClient.builder(EtcdBackend.connect(urls(cluster)))
                 .leaseTtl(LONG_TTL)
                 .renewEvery(Duration.ofSeconds(5))
-                // A timeout replaces the connection, and with it 10,000 watches.
-                .requestTimeout(LONG_TTL.dividedBy(10))
                 .build();
         Etcd etcd = through(cluster, UnaryOperator.identity())) {
       List<Lease> held = acquireAll(client, 10_000);

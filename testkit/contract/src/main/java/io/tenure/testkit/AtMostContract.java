@@ -113,6 +113,8 @@ abstract class AtMostContract extends ContractGroup {
     TestClient a = clients.joinShortLived("a");
     Lease first = a.lock("x").atMostFor(Duration.ofDays(1)).acquire();
     CompletableFuture<Lease> second = clients.join("b").lock("x").acquireAsync();
+    // On a slow machine, the short TTL can pass before the test sees both entries.
+    Eventually.until("b has queued", () -> second.isDone() || entries(lockQueue("x")).size() == 2);
     a.faults().each(StoreCall.HEARTBEAT).fail(Outcome.UNKNOWN);
 
     assertThat(answer(first.lost())).isEqualTo(LossReason.EXPIRED);
