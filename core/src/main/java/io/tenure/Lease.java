@@ -99,9 +99,13 @@ public interface Lease extends AutoCloseable {
 
   /**
    * Releases the lease and waits for the store to confirm it, for at most the client's request
-   * timeout. Idempotent, never throws; after a loss it does nothing. A late call cannot release the
-   * lock of a later holder, because it removes only this lease's own entry from the store. An
-   * interrupt ends the waiting, not the release, and the thread's interrupt flag stays set.
+   * timeout. It is idempotent, and never throws. A late call cannot release the lock of a later
+   * holder, because it removes only this lease's own entry from the store. An interrupt ends the
+   * waiting, not the release, and the thread's interrupt flag stays set.
+   *
+   * <p>Close even a lost lease only when all of its work has stopped. After a time limit, a
+   * revocation or a {@linkplain LeaderLatch#drainWithin drain}, the successor may still be waiting
+   * for that work, and closing can end that wait.
    */
   @Override
   void close();
