@@ -1220,6 +1220,17 @@
         <publication.phase>package</publication.phase>
       </properties>
       <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-javadoc-plugin</artifactId>
+              <configuration>
+                <header><![CDATA[<a href="${repository.url}/blob/v${project.version}/docs/README.md" target="_top">Manual</a>]]></header>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>

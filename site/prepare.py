@@ -9,6 +9,7 @@ import re
 import shutil
 import sys
 from pathlib import Path
+from xml.etree import ElementTree
 
 import yaml
 
@@ -18,7 +19,7 @@ INDEX = DOCS / "README.md"
 JAVADOC = ROOT / "target/reports/apidocs"
 SITE = ROOT / "target/site"
 PAGES = SITE / "pages"
-REPOSITORY = os.environ.get("TENURE_REPOSITORY_URL")
+REPOSITORY = os.environ.get("TENURE_REPOSITORY_URL") or ElementTree.parse(ROOT / "bom/pom.xml").findtext(".//{*}repository.url")
 
 # The files whose place on the site is not their place below docs.
 MOVED = {
@@ -91,7 +92,9 @@ def navigation(pages: set[str]) -> list[dict[str, object]]:
         groups.append({section.partition("\n")[0]: entries})
     if left:
         sys.exit(f"docs/README.md has to link to every page, but lacks {', '.join(sorted(left))}.")
-    return [*groups, {"Javadoc": "javadoc/index.html"}, {"All pages": "contents.md"}]
+    groups += [{"Javadoc": "javadoc/index.html"}, {"All pages": "contents.md"}]
+    # With the setting repo_url instead, each reader's browser would ask GitHub for the number of stars.
+    return [*groups, {"Repository": REPOSITORY}] if REPOSITORY else groups
 
 
 def main() -> None:

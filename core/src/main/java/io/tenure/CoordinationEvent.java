@@ -18,7 +18,7 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>The events of one client are delivered one at a time and in order, on the client's executor.
- * Minor versions may add new kinds of event, so give your listener a default branch.
+ * Later versions add no kinds of event, because that would break exhaustive switches.
  *
  * <p>Tenure also writes each event to the logger {@code io.tenure}, at the level that the event's
  * description names. {@link JobEvent} and {@link CrashEvent} have listeners of their own.
