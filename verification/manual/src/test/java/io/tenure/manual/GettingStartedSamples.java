@@ -3,6 +3,7 @@ package io.tenure.manual;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.manual.libraries.GettingStartedPage;
 import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.NeedsStore;
@@ -20,7 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Saves the files of {@code docs/getting-started.md}, builds them with Maven, and runs the jars.
- * That needs the installed artifacts, so {@code .ci/samples} runs this class by name.
+ * That needs the installed artifacts, so {@code .ci/samples} and {@code .ci/rehearse-release} run
+ * this class by name.
  */
 final class GettingStartedSamples {
   private static final Pattern FILE =
@@ -47,7 +49,7 @@ final class GettingStartedSamples {
   }
 
   private void build(String heading) throws IOException, InterruptedException {
-    String page = Files.readString(Path.of("../../docs/getting-started.md"));
+    String page = GettingStartedPage.withCurrentVersion();
     String section = page.split("\n## " + heading + "\n", 2)[1].split("\n## ", 2)[0];
     for (MatchResult shown : FILE.matcher(section).results().toList()) {
       Path file = folder.resolve(shown.group(1));

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /** A Maven project whose program uses each of its libraries once, in the order of its POM. */
-record Application(List<String> boms, List<Library> libraries) {
+record Application(List<String> managed, List<Library> libraries) {
   /** The file in the project's folder that gets the program's error stream. */
   static final String LOG = "errors.log";
 
@@ -51,9 +51,11 @@ record Application(List<String> boms, List<Library> libraries) {
     return Stream.of(with(one, other), with(other, one));
   }
 
-  /** Imports BOMs, of which the first takes precedence. */
-  Application under(String... imported) {
-    return new Application(List.of(imported), libraries);
+  /**
+   * Sets the versions of single libraries, or imports BOMs, of which the first takes precedence.
+   */
+  Application under(String... coordinates) {
+    return new Application(List.of(coordinates), libraries);
   }
 
   /**
@@ -89,6 +91,6 @@ record Application(List<String> boms, List<Library> libraries) {
 
   @Override
   public String toString() {
-    return libraries + (boms.isEmpty() ? "" : " under " + boms);
+    return libraries + (managed.isEmpty() ? "" : " under " + managed);
   }
 }

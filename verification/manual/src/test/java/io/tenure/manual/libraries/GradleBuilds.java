@@ -34,6 +34,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 })
 final class GradleBuilds {
   private static final String VERSION = Maven.read("bom/pom.xml", "version");
+  private static final String INSTALLED =
+      "repositories { mavenLocal { content { includeGroup 'io.tenure' } } }\n";
   private static final String PLAIN = plain("io.tenure:tenure-bom:" + VERSION);
   private static final String NEWEST_BOOT =
       Maven.read("integrations/spring-boot/pom.xml", "spring-boot.version");
@@ -58,13 +60,14 @@ final class GradleBuilds {
   @ParameterizedTest
   @MethodSource("versionsOfSpringBoot")
   void theManualsFileKeepsAllVersionsWithEachBackend(String boot) throws Exception {
-    String page = Files.readString(Path.of("../../docs/getting-started.md"));
+    String page = GettingStartedPage.withCurrentVersion();
     String file =
         page.split("```groovy\n", 2)[1].split("```", 2)[0].replace(NEWEST_BOOT, boot)
+            + INSTALLED
             + APPLICATION
             + dependencies(Stream.of("org.mariadb.jdbc:mariadb-java-client"));
     Map<String, String> projects = new LinkedHashMap<>();
-    projects.put("without", file.replaceAll(".*'io.tenure:.*", ""));
+    projects.put("without", file.replaceAll(".*'io.tenure:tenure-.*", ""));
     LibraryCombinations.backends()
         .forEach(name -> projects.put(name, file.replace("backend-postgresql", "backend-" + name)));
 
@@ -157,13 +160,11 @@ final class GradleBuilds {
   private static String plain(String platform) {
     return """
         plugins { id 'java' }
-        repositories {
-          mavenCentral()
-          mavenLocal { content { includeGroup 'io.tenure' } }
-        }
+        repositories { mavenCentral() }
         dependencies { implementation platform('%s') }
         """
-        .formatted(platform);
+            .formatted(platform)
+        + INSTALLED;
   }
 
   private static String tenure(String... artifacts) {

@@ -16,6 +16,7 @@ import java.lang.module.ModuleFinder;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -88,6 +89,7 @@ final class LibraryCombinations {
                 underFrameworks(),
                 backends().map(name -> with(backend(name))),
                 Stream.of(IDLE_EPOLL),
+                withPatchedLibraries(),
                 Stream.concat(clashes(), loggedClashes())
                     .flatMap(clash -> Stream.of(clash.broken(), clash.cured())))
             .flatMap(identity());
@@ -113,6 +115,20 @@ final class LibraryCombinations {
             inEitherOrder(ZOOKEEPER, Library.curator("5.2.0")),
             inEitherOrder(ZOOKEEPER, Library.zooKeeper("3.8.4")))
         .flatMap(identity());
+  }
+
+  static Stream<Application> withPatchedLibraries() throws IOException {
+    return Stream.of(
+        with(ETCD).under(patched("etcd")), with(ZOOKEEPER).under(patched("ZooKeeper")));
+  }
+
+  /** Reads a store's rows in the manual's table of patched libraries. */
+  private static String[] patched(String store) throws IOException {
+    return Pattern.compile("\\| " + store + " \\| `(.+?)`")
+        .matcher(Files.readString(Path.of("../../docs/reference/artifacts.md")))
+        .results()
+        .map(row -> row.group(1))
+        .toArray(String[]::new);
   }
 
   /** Lettuce 6 and Reactor Netty 1.2 have Netty 4.1, and their successors have Netty 4.2. */
@@ -221,6 +237,18 @@ final class LibraryCombinations {
     assertThat(failures(application))
         .as("%s in %s", application, maven.folder(application))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @MethodSource("withPatchedLibraries")
+  void theBackendWorksOnThePatchedLibrariesThatTheManualNames(Application application)
+      throws Exception {
+    assertThat(application.managed())
+        .map(library -> library.replace("netty-bom", "netty-handler").split(":"))
+        .map(parts -> parts[1] + "-" + parts[2] + ".jar")
+        .isNotEmpty()
+        .isSubsetOf(maven.jars(application));
+    assertThat(failures(application)).isEmpty();
   }
 
   @ParameterizedTest

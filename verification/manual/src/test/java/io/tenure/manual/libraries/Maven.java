@@ -16,6 +16,9 @@ final class Maven {
   private static final String RESOLVE =
       "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath";
 
+  private static final Pattern BOM = Pattern.compile("-(bom|dependencies|platform):");
+  private static final String IMPORT = element("type", "pom") + element("scope", "import");
+
   private static final String PROJECT =
       """
       <project>
@@ -84,15 +87,15 @@ final class Maven {
   }
 
   private static String dependencies(Application application) {
-    String boms =
-        application.boms().stream()
-            .map(bom -> dependency(bom, element("type", "pom") + element("scope", "import")))
+    String managed =
+        application.managed().stream()
+            .map(entry -> dependency(entry, BOM.matcher(entry).find() ? IMPORT : ""))
             .collect(joining());
     String libraries =
         application.libraries().stream()
             .map(library -> dependency(library.coordinates(), ""))
             .collect(joining());
-    return element("dependencyManagement", element("dependencies", boms))
+    return element("dependencyManagement", element("dependencies", managed))
         + element("dependencies", libraries);
   }
 
