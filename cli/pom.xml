@@ -13,12 +13,33 @@
   <artifactId>tenure-cli</artifactId>
 
   <name>Tenure :: Command</name>
-  <description>The operator's command: target/tenure.jar, with everything that it needs.</description>
+  <description>The classes of the command line tool. The repository's releases have its executable.</description>
 
   <properties>
     <surefire.forks>2</surefire.forks>
     <module.name>io.tenure.cli</module.name>
   </properties>
+
+  <!-- Users cannot choose the libraries in the executable, so it has the patched ones of docs/reference/artifacts.md. -->
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-core</artifactId>
+        <version>2.21.10</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.guava</groupId>
+        <artifactId>guava</artifactId>
+        <version>33.8.0-jre</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>5.1.10</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -214,6 +235,20 @@
                   <file file="${project.build.directory}/tenure.jar"/>
                 </concat>
                 <chmod file="${project.build.directory}/tenure" perm="755"/>
+                <!-- Protocol Buffers has its licence only in the opening comments of its .proto files. -->
+                <concat destfile="${project.build.directory}/tenure-licenses.txt" encoding="UTF-8" fixlastline="true" eol="lf">
+                  <zipentry zipfile="${project.build.directory}/tenure.jar" name="META-INF/THIRD-PARTY.txt"/>
+                  <zipfileset src="${project.build.directory}/tenure.jar" includes="**/*LICENSE*,**/*NOTICE*"/>
+                  <concat>
+                    <zipentry zipfile="${project.build.directory}/tenure.jar" name="google/protobuf/any.proto"/>
+                    <filterchain>
+                      <tokenfilter>
+                        <filetokenizer/>
+                        <replaceregex pattern="(?s)\nsyntax = .*" replace=""/>
+                      </tokenfilter>
+                    </filterchain>
+                  </concat>
+                </concat>
               </target>
             </configuration>
           </execution>
