@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The functions that .ci/run and .ci/release share. Both scripts run in the repository's root.
+# The functions that the scripts in this folder share. They all run in the repository's root.
 
 readonly test_command=(mvn -B -ntp -T 2C verify)
 readonly newer_jdk=25
@@ -27,6 +27,11 @@ fail() {
   $keep_going || die "$@"
   echo "$0: $*" >&2
   failures+=("${stage:-}: $*")
+}
+
+# Prints the project's groupId or version.
+coordinate() {
+  sed -n "s|^  <$1>\(.*\)</$1>|\1|p" bom/pom.xml
 }
 
 check_tools() {

@@ -31,7 +31,8 @@ jobs:
         run: |
           apt-get update
           DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
-            bzip2 ca-certificates curl git iproute2 mariadb-server maven pgbouncer pgpool2 procps python3-venv redis-server systemd xz-utils zstd
+            bzip2 ca-certificates curl git gnupg iproute2 mariadb-server maven pgbouncer pgpool2 procps python3-venv redis-server \
+            systemd xz-utils zstd
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
       # The last JDK of the list becomes the default.
