@@ -34,6 +34,7 @@ jobs:
             bzip2 ca-certificates curl git gnupg iproute2 mariadb-server maven pgbouncer pgpool2 procps python3-venv redis-server \
             systemd xz-utils zstd
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
+          git config --system --add safe.directory "$GITHUB_WORKSPACE/.git"
       - uses: actions/checkout@v5
       # The last JDK of the list becomes the default.
       - uses: actions/setup-java@v5
@@ -55,7 +56,7 @@ jobs:
       - uses: actions/cache@v4
         with:
           path: /root/.cache/tenure
-          key: servers-${{ hashFiles('testkit/contract/src/main/resources/**', 'verification/proofs/spec/**') }}-${{ inputs.stage }}
+          key: servers-${{ hashFiles('testkit/contract/src/main/resources/**', 'verification/proofs/spec/**') }}-${{ inputs.stage || inputs.script }}
           restore-keys: servers-
       - run: TENURE_JDK25="$JAVA_HOME_25_X64" "$SCRIPT" ${STAGE:+"$STAGE"}
         env:
