@@ -25,6 +25,9 @@ class GrowthTest {
 
   private static final double MAX_IDLE_REQUESTS_PER_SECOND = 5;
 
+  /** ZooKeeper sends a name of 45 characters, and its length. */
+  private static final int BYTES_PER_LISTED_ENTRY = 49;
+
   @Test
   @NeedsStore("postgresql")
   void noCostGrowsOnPostgresAndKeysAreReadTogether() throws Exception {
@@ -58,10 +61,18 @@ class GrowthTest {
     assertNoCostGrows("etcd");
   }
 
+  /**
+   * A standby reads the queue again every 30 to 60 s, and ZooKeeper can only list all of it.
+   * Whether that falls into the idle phase depends on how long the fleet has taken to start.
+   */
   @Test
   @NeedsStore("zookeeper")
-  void noCostGrowsOnZooKeeper() throws Exception {
-    assertNoCostGrows("zookeeper");
+  void onlyTheListingOfTheQueueGrowsOnZooKeeper() throws Exception {
+    List<Row> rows = measure("zookeeper");
+    double seconds = rows.get(1).costs().idle().seconds();
+    double listedEntries = Math.ceil(seconds / 30) * rows.get(1).replicas();
+    assertNoGrowth(rows, "requests", Cost::requests);
+    assertNoGrowth(rows, "bytes", Cost::bytes, listedEntries * BYTES_PER_LISTED_ENTRY / seconds);
   }
 
   @Test
@@ -101,14 +112,21 @@ class GrowthTest {
   }
 
   private static void assertNoGrowth(List<Row> rows, String unit, ToDoubleFunction<Cost> amount) {
+    assertNoGrowth(rows, unit, amount, 0);
+  }
+
+  /** Allows each idle standby of the large fleet some extra bytes. */
+  private static void assertNoGrowth(
+      List<Row> rows, String unit, ToDoubleFunction<Cost> amount, double extraBytesPerSecond) {
     Costs small = rows.get(0).costs();
     Costs large = rows.get(1).costs();
     assertThat(large.standby().requests())
         .as("the requests of an idle replica in %s", rows)
         .isLessThan(MAX_IDLE_REQUESTS_PER_SECOND);
     Cost idleFleet = mostWhileIdle(large, rows.get(1).replicas());
+    Cost extra = new Cost(0, extraBytesPerSecond / large.standby().requests(), 0);
     Map.of(
-            "an idle request", List.of(idleRequest(small), idleRequest(large)),
+            "an idle request", List.of(idleRequest(small), idleRequest(large).since(extra)),
             "a lock", List.of(small.lock(), large.lock().beyond(idleFleet)),
             "a run", List.of(small.run(), large.run().beyond(idleFleet)),
             "a takeover",
