@@ -1,6 +1,7 @@
 package io.tenure.zookeeper;
 
 import io.tenure.testkit.Eventually;
+import io.tenure.testkit.server.ReservedPort;
 import io.tenure.testkit.server.Stores;
 import java.io.File;
 import java.io.IOException;
@@ -43,7 +44,7 @@ final class LocalServer implements AutoCloseable {
   private final boolean secure;
   private Duration longestSession;
   private int tickMillis = TICK_MILLIS;
-  private int port;
+  private final int port = ReservedPort.next();
   private ServerCnxnFactory connections;
   private Server server;
 
@@ -80,7 +81,6 @@ final class LocalServer implements AutoCloseable {
     server.setMinSessionTimeout(2 * TICK_MILLIS);
     server.setMaxSessionTimeout((int) longestSession.toMillis());
     connections.startup(server);
-    port = connections.getLocalPort();
   }
 
   void stop() throws IOException {

@@ -1,11 +1,10 @@
 package io.tenure.zookeeper;
 
 import com.sun.tools.attach.VirtualMachine;
+import io.tenure.testkit.server.ReservedPort;
 import io.tenure.testkit.server.StoreServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.Properties;
 import java.util.Set;
 import javax.management.ObjectName;
@@ -29,7 +28,7 @@ final class ManagedServer implements AutoCloseable {
   /** Opens the management of a server, once for each of its processes. */
   @SuppressWarnings("BanJNDI") // It trusts the answers of a server that the test has started.
   static ManagedServer of(StoreServer server) throws Exception {
-    int port = freePort();
+    int port = ReservedPort.next();
     Properties agent = new Properties();
     agent.put("com.sun.management.jmxremote.host", HOST);
     agent.put("com.sun.management.jmxremote.port", Integer.toString(port));
@@ -45,12 +44,6 @@ final class ManagedServer implements AutoCloseable {
     return new ManagedServer(
         JMXConnectorFactory.connect(
             new JMXServiceURL("service:jmx:rmi:///jndi/rmi://" + HOST + ":" + port + "/jmxrmi")));
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 
   /** The beans of a session's connection: one, or none if the client is not connected. */
