@@ -246,6 +246,17 @@ class OutlastedDrainTest {
   }
 
   @Test
+  void workThatOutlastsTheDrainOfACloseIsStuckAtItsEnd() {
+    lead(DRAIN);
+
+    latch.closeAsync();
+    script.time.pass(DRAIN);
+    script.store.take("remove 1").complete(true);
+
+    assertThat(script.events(CoordinationEvent.TaskStuck.class)).hasSize(1);
+  }
+
+  @Test
   void anotherTaskThatReturnsGivesTheWorkBothDrains() throws InterruptedException {
     lead(DRAIN);
     Thread slow = worker;
