@@ -96,6 +96,16 @@ class RefusedTokenTest extends KeysFixture {
   }
 
   @Test
+  void refusalsAreNoReasonToLeaveTheNextRunToAStandby() {
+    refuseTheNext(Integer.MAX_VALUE);
+    List.of("a", "b").forEach(this::replica);
+
+    passUntil(at(170));
+
+    assertThat(resignations()).isEqualTo(2);
+  }
+
+  @Test
   void aSingleAttemptIsNotRepeated() {
     settings = job -> job.attempts(1);
     refuseTheNext(1);

@@ -40,7 +40,12 @@ public sealed interface Action {
    * @param progress the progress before this attempt
    * @param missed the earlier due times that this run supersedes
    */
-  record Start(OpenRun run, JobProgress progress, List<Instant> missed) implements Action {}
+  record Start(OpenRun run, JobProgress progress, List<Instant> missed) implements Action {
+    /** Returns whether no run is unfinished. A manual run can come between a run's attempts. */
+    public boolean isBetweenRuns() {
+      return run.starts() == 0 && progress.openRun().isEmpty();
+    }
+  }
 
   /** Calls the work for an attempt that has been counted, and records its {@link Ending}. */
   record Call(Start start) implements Action {}
