@@ -73,6 +73,20 @@ class ShortcutsTest extends ContenderFixture {
   }
 
   @Test
+  void aWaiterTellsTheBackendOnceItIsNextInLine() {
+    enterBehind(91, 92);
+    assertThat(store.nextInLine).isEmpty();
+
+    store.watch(92).departs();
+    store
+        .take("read")
+        .complete(new QueueView(List.of(foreign(91, GrantRule.EXCLUSIVE), store.entry(1)), 8));
+
+    assertThat(store.nextInLine).containsExactly("1 behind 91");
+    assertThat(store.watched()).containsExactlyInAnyOrder("1@8", "91@8");
+  }
+
+  @Test
   void aWaiterThatHasStoppedWatchingAnEntryAheadReadsBeforeItIsGranted() {
     Entry writer = foreign(91, GrantRule.EXCLUSIVE);
     Entry reader = foreign(92, GrantRule.READER);

@@ -88,6 +88,9 @@ public final class ScriptedStore implements StoreConnection {
   /** The entries that the client has named as predecessors when it read a queue again. */
   public final List<Long> predecessors = new ArrayList<>();
 
+  /** The calls of {@link StoreSession#watchAhead}, as in {@code "1 behind 91"}. */
+  public final List<String> nextInLine = new ArrayList<>();
+
   private record Request(String what, CompletableFuture<Object> answer) {}
 
   private record EntryId(QueueName queue, String id) {}
@@ -398,6 +401,13 @@ public final class ScriptedStore implements StoreConnection {
       watches.add(watch);
       begun.add(watch);
       return watch;
+    }
+
+    @Override
+    public Subscription watchAhead(
+        Entry own, Entry ahead, long fromVersion, EntryListener listener) {
+      nextInLine.add(own.order() + " behind " + ahead.order());
+      return watch(ahead, fromVersion, listener);
     }
 
     @Override

@@ -35,9 +35,10 @@ public enum StoreCall {
   /** {@link StoreSession#close()}. */
   CLOSE_SESSION,
   /**
-   * {@link StoreSession#watch} and {@link StoreSession#watchOwn}. The event that reports the
-   * entry's deletion counts as the answer to this call. A waiter directly behind the holder makes
-   * two such calls: first for its own entry, and then for the holder's.
+   * {@link StoreSession#watch}, {@link StoreSession#watchOwn} and {@link StoreSession#watchAhead}.
+   * The event that reports the entry's deletion counts as the answer to this call. A waiter
+   * directly behind the holder makes two such calls: first for its own entry, and then for the
+   * holder's.
    */
   WATCH_ENTRY,
   /**

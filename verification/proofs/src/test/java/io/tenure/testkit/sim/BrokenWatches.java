@@ -48,6 +48,19 @@ final class BrokenWatches {
     }
   }
 
+  /** A defect in {@link #watch}, which the next in line suffers too. */
+  private abstract static class BrokenBlockerWatch extends PassingSession {
+    BrokenBlockerWatch(StoreSession real, Replica replica) {
+      super(real, replica);
+    }
+
+    @Override
+    public Subscription watchAhead(
+        Entry own, Entry ahead, long fromVersion, EntryListener listener) {
+      return watch(ahead, fromVersion, listener);
+    }
+  }
+
   static final class OwnEntryIgnored extends PassingSession {
     OwnEntryIgnored(StoreSession real, Replica replica) {
       super(real, replica);
@@ -76,7 +89,7 @@ final class BrokenWatches {
     }
   }
 
-  static final class MissesDepartures extends PassingSession {
+  static final class MissesDepartures extends BrokenBlockerWatch {
     MissesDepartures(StoreSession real, Replica replica) {
       super(real, replica);
     }
@@ -98,7 +111,7 @@ final class BrokenWatches {
     }
   }
 
-  static final class DeadWatch extends PassingSession {
+  static final class DeadWatch extends BrokenBlockerWatch {
     DeadWatch(StoreSession real, Replica replica) {
       super(real, replica);
     }
@@ -118,7 +131,7 @@ final class BrokenWatches {
   }
 
   /** Treats a watch as created although its request was never sent. */
-  static final class UnsentWatch extends PassingSession {
+  static final class UnsentWatch extends BrokenBlockerWatch {
     UnsentWatch(StoreSession real, Replica replica) {
       super(real, replica);
     }

@@ -117,6 +117,11 @@ class PassingSession implements StoreSession {
   }
 
   @Override
+  public Subscription watchAhead(Entry own, Entry ahead, long fromVersion, EntryListener listener) {
+    return real.watchAhead(own, ahead, fromVersion, listener);
+  }
+
+  @Override
   public CompletionStage<QueueView> readAgain(
       Entry own, Entry predecessor, StoreConnection connection) {
     return real.readAgain(own, predecessor, connection);
