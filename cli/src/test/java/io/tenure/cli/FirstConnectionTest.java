@@ -301,7 +301,8 @@ class FirstConnectionTest {
       unavailable(app + trust + "missing.pem", "there is no file missing.pem");
       refused(app.replace("app:", "able:") + trust + foreign, "does not trust", "serverSslCert");
       refused(app.replace("127.0.0.1", "localhost") + trust + authority, "for another host");
-      refused("mariadb://" + plain.address() + "/tenure" + trust + authority, "remove sslMode");
+      refused(
+          "mariadb://" + plain.address() + "/tenure" + trust + authority, "set sslMode to disable");
       refused(app.replace("app:canary", "weak:canary2"), "Access denied", "Check the user");
       refused(app.replace("app:", "weak:"), "Access denied", "to database");
     }
