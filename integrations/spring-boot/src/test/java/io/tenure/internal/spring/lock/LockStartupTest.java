@@ -6,8 +6,12 @@ import io.tenure.CoordinationClient;
 import io.tenure.spring.LeaderScheduled;
 import io.tenure.spring.TenureAutoConfiguration;
 import io.tenure.spring.WithLock;
+import jakarta.annotation.PostConstruct;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
@@ -79,6 +83,60 @@ class LockStartupTest {
                     .singleElement()
                     .asString()
                     .contains("every replica", "@LeaderScheduled"));
+  }
+
+  static class Cache {
+    @PostConstruct
+    @WithLock(name = "cache")
+    public void load() {}
+  }
+
+  @Lazy
+  static class LazyCache extends Cache {}
+
+  static class OverridingCache extends Cache {
+    @Override
+    @WithLock(name = "cache")
+    public void load() {}
+  }
+
+  static class Seeder {
+    @WithLock(name = "seed")
+    public void afterPropertiesSet() {}
+  }
+
+  static class InitializingSeeder extends Seeder implements InitializingBean {}
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {Cache.class, LazyCache.class, OverridingCache.class, InitializingSeeder.class})
+  void aLockedInitMethodGetsAWarningAndTheApplicationStarts(Class<?> bean) {
+    application
+        .withUserConfiguration(bean)
+        .run(
+            context ->
+                assertThat(problems(context))
+                    .singleElement()
+                    .asString()
+                    .containsAnyOf("load()", "afterPropertiesSet()")
+                    .contains("takes no lock", "afterSingletonsInstantiated"));
+  }
+
+  /** The form that the warning names for a method that needs its lock only in later calls. */
+  static class CacheWithInitMethod {
+    @PostConstruct
+    void init() {
+      load();
+    }
+
+    @WithLock(name = "cache")
+    public void load() {}
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {CacheWithInitMethod.class, Seeder.class})
+  void aLockedMethodThatSpringDoesNotCallGetsNoWarning(Class<?> bean) {
+    application.withBean(bean).run(context -> assertThat(problems(context)).isEmpty());
   }
 
   @Test
