@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A user's tasks under simulated faults: one correct, two with mistakes. {@code
- * docs/guides/testing.md} links to this example.
+ * docs/guides/testing.md} shows the correct one.
  */
 @Tag("release")
 final class SimulatedTaskTest {

@@ -28,7 +28,8 @@ class Reports {
     client
         .jobs()
         .named("reports")
-        .timeLimit(Duration.ofMinutes(1))
+        .timeLimit(Duration.ofMinutes(1)) // more than the longest run
+        .drainWithin(Duration.ofSeconds(20)) // less than the process's grace period
         .schedule(
             Schedule.every(Duration.ofSeconds(2)),
             (lease, due) -> System.out.println("report of " + due + ", token " + lease.token()));

@@ -14,7 +14,7 @@ fun interface Storage {
 
 @Service
 class Exports(private val storage: Storage) {
-    @LeaderScheduled(name = "summary", fixedDelay = "1h")
+    @LeaderScheduled(name = "summary", fixedDelay = "1h", timeLimit = "10m", drainWithin = "20s")
     suspend fun summarize(lease: Lease) = storage.upload("summary", lease.token())
 
     @WithLock(name = ["exports/#{#name}"])

@@ -21,7 +21,12 @@ public class NightlyReports {
     this.jdbc = jdbc;
   }
 
-  @LeaderScheduled(name = "reports", cron = "${reports.cron}", zone = "Europe/Berlin")
+  @LeaderScheduled(
+      name = "reports",
+      cron = "${reports.cron}",
+      zone = "Europe/Berlin",
+      timeLimit = "10m",
+      drainWithin = "20s")
   @Transactional
   public void rebuild(Lease lease, Instant due) {
     guard.admit(lease); // fails if another replica has taken over

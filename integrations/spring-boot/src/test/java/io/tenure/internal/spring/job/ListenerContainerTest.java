@@ -28,8 +28,6 @@ import org.springframework.context.ApplicationContext;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.jms.annotation.EnableJms;
-import org.springframework.jms.config.DefaultJmsListenerContainerFactory;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.listener.DefaultMessageListenerContainer;
 
@@ -39,19 +37,6 @@ class ListenerContainerTest {
   private final InMemoryBackend store = InMemoryBackend.create();
   private final ConnectionFactory broker =
       new ActiveMQConnectionFactory("vm://orders?create=false");
-
-  @Configuration(proxyBeanMethods = false)
-  @EnableJms
-  static class Messaging {
-    @Bean
-    DefaultJmsListenerContainerFactory withoutAutoStartup(ConnectionFactory broker) {
-      DefaultJmsListenerContainerFactory factory = new DefaultJmsListenerContainerFactory();
-      factory.setConnectionFactory(broker);
-      factory.setAutoStartup(false);
-      factory.setReceiveTimeout(50L);
-      return factory;
-    }
-  }
 
   /** The guide's short form. */
   @Configuration(proxyBeanMethods = false)
