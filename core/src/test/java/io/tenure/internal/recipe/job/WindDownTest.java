@@ -52,6 +52,21 @@ class WindDownTest extends SpreadFixture {
   }
 
   @Test
+  void anAttemptThatThrowsIsStillReportedAsAFailure() throws Exception {
+    SingletonTask job =
+        leadWith(
+            (lease, due) -> {
+              turns.sleep(MINUTE.multipliedBy(2));
+              FAIL.run(lease, due);
+            });
+    ScheduledWork.closeWhenIdle(job);
+
+    assertThat(leaderAt(3)).isEqualTo("standby");
+    assertThat(events(CoordinationEvent.TaskFailed.class)).hasSize(1);
+    assertThat(starts).containsExactly(NOON);
+  }
+
+  @Test
   void theDrainTimeBeginsWithTheClose() throws Exception {
     settings = job -> job.drainWithin(MINUTE.multipliedBy(10));
     SingletonTask job = leadWith(take(HOUR));
