@@ -11,7 +11,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The annotations of the store's Lease. Each session, queue and cell has one annotation.
+ * The annotations of the store's Lease. Each session, queue, cell and {@linkplain Turns turn} has
+ * one annotation.
  *
  * <p>A session's entries and ephemeral cells count only as long as the session's own annotation
  * exists. Removing that annotation therefore ends the session and everything it owns in one step.
@@ -40,6 +41,18 @@ record Annotations(Map<String, String> texts) {
     return texts.keySet().stream()
         .filter(name -> name.startsWith(Keys.SESSION_PREFIX))
         .map(name -> name.substring(Keys.SESSION_PREFIX.length()));
+  }
+
+  /** Returns the names of the annotations of all turns. */
+  Set<String> turns() {
+    return texts.keySet().stream()
+        .filter(name -> name.startsWith(Keys.TURN_PREFIX))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the names of the annotations that other clients leave alone during a turn. */
+  List<String> coveredBy(String turn) {
+    return List.of(texts.getOrDefault(turn, "").split(" ", -1));
   }
 
   /**

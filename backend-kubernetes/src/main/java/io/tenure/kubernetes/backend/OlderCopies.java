@@ -19,7 +19,7 @@ final class OlderCopies {
   static Optional<String> find(Annotations earlier, Annotations later) {
     return Stream.concat(earlier.texts().keySet().stream(), later.texts().keySet().stream())
         .filter(name -> !Objects.equals(earlier.texts().get(name), later.texts().get(name)))
-        .filter(name -> name.startsWith(Keys.QUEUE_PREFIX) || name.startsWith(Keys.CELL_PREFIX))
+        .filter(Keys::isQueueOrCell)
         .filter(name -> later.number(name) < earlier.number(name) || cameBack(name, earlier, later))
         .findFirst();
   }

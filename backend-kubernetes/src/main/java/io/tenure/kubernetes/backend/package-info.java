@@ -8,6 +8,7 @@
  *
  * <pre>
  *   Store, KubernetesSession --&gt; Writer --&gt; Transaction: one JSON Patch
+ *     |                            +-----&gt; Turns: which client writes next
  *     +-----&gt; EntryWatch, QueueWatch --&gt; WatchStream --&gt; SnapshotCache
  *     +-----&gt; Expiry --&gt; SessionLease
  *   all of them --&gt; ApiServer --&gt; ErrorMapper: done, not done or unknown

@@ -8,6 +8,7 @@ import io.tenure.testkit.server.KubernetesServer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -22,7 +23,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** A load balancer that gives each request to the next API server, and lets a test come between. */
@@ -39,6 +42,12 @@ final class Gateway implements AutoCloseable {
 
   /** Called with these first; may return a body that is sent instead of the server's answer. */
   volatile Function<String, Optional<String>> before = request -> Optional.empty();
+
+  /** Called with the body of each JSON Patch before it is passed on. */
+  volatile Consumer<String> beforePatch = patch -> {};
+
+  /** Chooses by their bodies the requests that reach the server, but whose answers are lost. */
+  volatile Predicate<String> losesAnswer = body -> false;
 
   Gateway(KubernetesServer... servers) throws IOException {
     ports = Stream.of(servers).map(server -> server.proxy(Cluster.NAMESPACE)).toList();
@@ -64,8 +73,16 @@ final class Gateway implements AutoCloseable {
         exchange.getResponseBody().write(instead.get().getBytes(UTF_8));
         return;
       }
+      String text = new String(body, UTF_8);
+      if (text.startsWith("[")) {
+        beforePatch.accept(text);
+      }
       HttpResponse<InputStream> answer = forward(exchange, body, ports.size());
       try (InputStream in = answer.body()) {
+        if (losesAnswer.test(text)) {
+          exchange.sendResponseHeaders(HttpURLConnection.HTTP_GATEWAY_TIMEOUT, -1);
+          return;
+        }
         exchange.sendResponseHeaders(answer.statusCode(), 0);
         byte[] part = new byte[8192];
         for (int length = in.read(part); length > 0; length = in.read(part)) {
