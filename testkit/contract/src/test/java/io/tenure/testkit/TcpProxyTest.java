@@ -53,6 +53,17 @@ class TcpProxyTest {
   }
 
   @Test
+  void aSlowProxyDelaysOnlyTheBytesForTheServer() throws IOException {
+    proxy.slowDown(Duration.ofHours(1));
+    client.getOutputStream().write(7);
+    Caller<Integer> reading = Caller.start(() -> peer.getInputStream().read());
+    peer.getOutputStream().write(8);
+
+    assertThat(client.getInputStream().read()).isEqualTo(8);
+    throughout(Duration.ofMillis(50), () -> assertThat(reading.isDone()).isFalse());
+  }
+
+  @Test
   void bytesSentWhileItIsCutArriveWhenItIsRestored() throws IOException {
     proxy.cut();
     client.getOutputStream().write(7);
