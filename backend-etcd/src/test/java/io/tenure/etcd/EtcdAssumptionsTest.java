@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.KeyValue;
@@ -251,6 +252,22 @@ class EtcdAssumptionsTest {
     assertThat(deleted)
         .allMatch(event -> event.getType() == Event.EventType.DELETE)
         .allMatch(event -> event.getKv().getModRevision() == written + 1);
+  }
+
+  /** The next in line learns of its own deletion together with that of the entry ahead. */
+  @Test
+  void aWatchReportsAllDeletionsOfOneRequestInOneMessage() {
+    put(key, 0);
+    Answers<WatchResponse> events = watch(put(other, 0) + 1);
+    ByteString prefix = copyFromUtf8(directory);
+
+    keys()
+        .deleteRange(
+            DeleteRangeRequest.newBuilder().setKey(prefix).setRangeEnd(Keys.end(prefix)).build());
+
+    assertThat(events.next().getEventsList())
+        .extracting(event -> event.getKv().getKey())
+        .containsExactlyInAnyOrder(key, other);
   }
 
   /** A deletion that a watch cannot report anymore must not be missed silently. */

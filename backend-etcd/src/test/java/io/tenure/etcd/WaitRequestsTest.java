@@ -19,6 +19,7 @@ import io.tenure.testkit.TcpProxy;
 import io.tenure.testkit.WatchedEntry;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
@@ -71,11 +72,11 @@ class WaitRequestsTest extends StoreTest {
       StoreSession session = sessions.get(waiter);
       Enqueued enqueued = Eventually.answer(session.enqueue(queue, specs.get(waiter)));
       assertThat(enqueued.ahead()).extracting(Entry::order).containsExactly(held.order());
-      WatchedEntry own = WatchedEntry.of(session, enqueued.self(), enqueued.version());
-      WatchedEntry ahead = WatchedEntry.of(session, enqueued.ahead().get(0), enqueued.version());
-      assertThat(ahead.deleted()).isNotDone();
+      WatchedEntry own = WatchedEntry.ofOwn(session, enqueued.self(), enqueued.version());
+      CompletableFuture<?> granted = NextInLineTest.watchAhead(session, enqueued.self(), held);
+      assertThat(granted).isNotDone();
       Eventually.answer(sessions.get(holder).remove(held));
-      Eventually.answer(ahead.deleted());
+      Eventually.answer(granted);
       assertThat(own.deleted()).isNotDone();
       own.close();
       holder = waiter;
