@@ -2,6 +2,7 @@ package io.tenure.zookeeper;
 
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.throughout;
+import static org.apache.zookeeper.Watcher.Event.KeeperState.SyncConnected;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.CreateMode;
@@ -277,6 +279,33 @@ class ZooKeeperAssumptionsTest {
       } while (event == EventType.None);
 
       assertThat(event).isEqualTo(EventType.NodeDeleted);
+    }
+  }
+
+  /** The next in line must learn of its own deletion before it is granted the lock. */
+  @Test
+  void aMissedDeletionIsReportedAfterTheReconnectAndBeforeTheFirstAnswer() throws Exception {
+    create(parent + "/n", CreateMode.PERSISTENT);
+    try (TcpProxy proxy = TcpProxy.to(server.host(), server.port())) {
+      ZooKeeper waiter = connect(proxy.address(), LONG_MILLIS);
+      List<String> seen = new CopyOnWriteArrayList<>();
+      waiter.exists(
+          parent + "/n",
+          event -> {
+            seen.add(event.getType() + " " + event.getState());
+            if (event.getType() == EventType.None && event.getState() == SyncConnected) {
+              waiter.sync("/", (code, path, context) -> seen.add("answer " + code), null);
+            }
+          });
+      proxy.cut();
+      client.delete(parent + "/n", EVERY_VERSION);
+      proxy.closeConnections();
+      proxy.heal();
+
+      eventually(
+          () ->
+              assertThat(seen)
+                  .endsWith("None SyncConnected", "NodeDeleted SyncConnected", "answer 0"));
     }
   }
 
