@@ -12,23 +12,26 @@ import io.tenure.testkit.TcpProxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Clients take turns with a lock during faults. By etcd's own history, each entry that they are
- * granted must have existed at a revision at which no entry blocked it.
+ * granted must have existed by then at a revision at which no entry blocked it.
  */
 @Tag("full")
 class BusyLockTest extends StoreTest {
@@ -42,23 +45,34 @@ class BusyLockTest extends StoreTest {
   private static final Attempt READ = lock -> Optional.of(lock.shared().acquire());
   private static final Attempt GIVE_UP = lock -> lock.tryAcquire(Duration.ofMillis(10));
 
-  @Test
-  void onlyUnblockedEntriesAreGrantedDuringCutsStallsAndCompactions() throws Exception {
+  /** Of two clients, one is always next in line. Of more, most waiters read before their grant. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4})
+  void onlyUnblockedEntriesAreGrantedDuringCutsStallsAndCompactions(int clients) throws Exception {
     BusyLock lock = closeLater(new BusyLock());
-    List<TcpProxy> links = List.of(proxy(), proxy(), proxy());
-    for (TcpProxy link : links) {
-      lock.join("http://" + link.address(), List.of(WRITE, READ, WRITE, GIVE_UP));
+    List<TcpProxy> links = new ArrayList<>();
+    for (int i = 0; i < clients; i++) {
+      links.add(proxy());
+      lock.join("http://" + links.get(i).address(), List.of(WRITE, READ, WRITE, GIVE_UP));
     }
 
     for (int round = 0; round < 24; round++) {
+      TcpProxy link = links.get(round % clients);
       lock.awaitGrants();
-      TcpProxy link = links.get(round % links.size());
       link.cut();
       lock.history.compact();
-      if (round % 2 == 0) {
+      if (round % 3 == 0) {
         link.closeConnections();
       }
       link.heal();
+      lock.awaitGrants();
+      lock.whileHeld(
+          () -> {
+            lock.history.compact();
+            link.closeConnections();
+            lock.history.compact();
+            return null;
+          });
     }
 
     lock.assertOnlyUnblockedEntriesWereGranted();
@@ -90,7 +104,11 @@ class BusyLockTest extends StoreTest {
     private final String name = UUID.randomUUID().toString();
     private final String path = "tenure/default/lock/" + name;
     private final QueueHistory history = new QueueHistory(etcd, path);
-    private final Set<Long> granted = ConcurrentHashMap.newKeySet();
+
+    /** A revision that etcd had reached just after each grant, by the entry's create revision. */
+    private final Map<Long, Long> grantedBy = new ConcurrentHashMap<>();
+
+    private final Queue<Runnable> forTheHolder = new ConcurrentLinkedQueue<>();
     private final Semaphore grants = new Semaphore(0);
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Future<?>> contenders = new ArrayList<>();
@@ -119,13 +137,20 @@ class BusyLockTest extends StoreTest {
       }
     }
 
-    /** Holds the lock for one round trip, so that the next in line can begin its watches. */
+    /** Holds the lock for at least a round trip, in which the next in line begins its watches. */
     private void hold(Lease lease) {
       try (lease) {
-        granted.add(lease.token().revision());
         grants.release();
-        etcd.revision();
+        grantedBy.put(lease.token().revision(), etcd.revision());
+        Optional.ofNullable(forTheHolder.poll()).ifPresent(Runnable::run);
       }
+    }
+
+    /** Lets the next holder cause a fault, so that a waiter's false grant comes too early. */
+    void whileHeld(Callable<?> fault) throws Exception {
+      FutureTask<?> task = new FutureTask<>(fault);
+      forTheHolder.add(task);
+      task.get(Eventually.BOUND.toSeconds(), TimeUnit.SECONDS);
     }
 
     void awaitGrants() throws InterruptedException {
@@ -143,8 +168,11 @@ class BusyLockTest extends StoreTest {
       for (Future<?> contender : contenders) {
         contender.get(Eventually.BOUND.toSeconds(), TimeUnit.SECONDS);
       }
-      granted.removeAll(history.unblocked());
-      assertThat(granted).as("granted entries that were always blocked").isEmpty();
+      Map<Long, Long> unblockedAt = history.unblockedAt();
+      assertThat(grantedBy.keySet())
+          .as("entries that were granted while they were blocked or gone")
+          .filteredOn(it -> unblockedAt.getOrDefault(it, Long.MAX_VALUE) > grantedBy.get(it))
+          .isEmpty();
     }
 
     @Override

@@ -10,9 +10,7 @@ import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import io.tenure.testkit.Eventually;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
 
 /** Follows a queue of readers and writers in etcd, to tell which entries have held the lock. */
 final class QueueHistory implements AutoCloseable {
@@ -23,7 +21,7 @@ final class QueueHistory implements AutoCloseable {
   /** The entries that exist, by their keys. */
   private final Map<String, Queued> queue = new HashMap<>();
 
-  private final Set<Long> unblocked = new HashSet<>();
+  private final Map<Long, Long> unblockedAt = new HashMap<>();
   private volatile long seen;
 
   private record Queued(long created, boolean writes) {
@@ -47,7 +45,7 @@ final class QueueHistory implements AutoCloseable {
       KeyValue entry = event.getKeyValue();
       if (entry.getModRevision() > revision) {
         // The changes of one revision happen at once, so the states between them do not count.
-        recordUnblocked();
+        recordUnblocked(revision);
         revision = entry.getModRevision();
       }
       String key = entry.getKey().toString(UTF_8);
@@ -57,14 +55,14 @@ final class QueueHistory implements AutoCloseable {
         queue.put(key, new Queued(entry.getCreateRevision(), key.contains("/w.")));
       }
     }
-    recordUnblocked();
+    recordUnblocked(revision);
     seen = revision;
   }
 
-  private void recordUnblocked() {
+  private void recordUnblocked(long revision) {
     for (Queued entry : queue.values()) {
       if (queue.values().stream().noneMatch(other -> other.blocks(entry))) {
-        unblocked.add(entry.created());
+        unblockedAt.putIfAbsent(entry.created(), revision);
       }
     }
   }
@@ -82,11 +80,11 @@ final class QueueHistory implements AutoCloseable {
     Eventually.answer(etcd.client().getKVClient().compact(catchUp()));
   }
 
-  /** Returns the create revisions of the entries that existed while nothing blocked them. */
-  Set<Long> unblocked() {
+  /** Returns the first revision at which each entry existed unblocked, by its create revision. */
+  Map<Long, Long> unblockedAt() {
     catchUp();
     synchronized (this) {
-      return Set.copyOf(unblocked);
+      return Map.copyOf(unblockedAt);
     }
   }
 
