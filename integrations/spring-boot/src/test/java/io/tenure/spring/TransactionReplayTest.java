@@ -9,19 +9,25 @@ import io.tenure.Lease;
 import io.tenure.fencing.FenceColumn;
 import io.tenure.fencing.GuardedDatabase;
 import io.tenure.inmemory.InMemoryBackend;
+import io.tenure.internal.fencing.TransactionReplay;
 import io.tenure.spi.ClientLog;
 import io.tenure.testkit.Eventually;
 import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -106,6 +112,34 @@ class TransactionReplayTest {
           .hasSize(warnings)
           .allSatisfy(line -> assertThat(line).contains("WARN").doesNotContain("jdbc:"));
     }
+  }
+
+  @Test
+  void theUrlOfAPooledConnectionIsBuiltOnlyOnce() throws SQLException {
+    List<String> calls = new ArrayList<>();
+    try (HikariDataSource pool = pool(server.url(), "false")) {
+      pool.setMaximumPoolSize(1);
+      for (int i = 0; i < 3; i++) {
+        try (Connection borrowed = pool.getConnection()) {
+          assertThat(TransactionReplay.isOn(recording(Connection.class, borrowed, calls)))
+              .isFalse();
+        }
+      }
+    }
+
+    assertThat(calls).containsOnlyOnce("getURL");
+  }
+
+  private static <T> T recording(Class<T> type, T real, List<String> calls) {
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          calls.add(method.getName());
+          Object result = method.invoke(real, arguments);
+          return result instanceof DatabaseMetaData about
+              ? recording(DatabaseMetaData.class, about, calls)
+              : result;
+        };
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
   }
 
   static class Accounts {
