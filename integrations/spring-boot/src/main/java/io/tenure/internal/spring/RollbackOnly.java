@@ -13,7 +13,7 @@ import org.springframework.transaction.UnexpectedRollbackException;
 public final class RollbackOnly {
   /** What helps work that has to go on after an exception. */
   public static final String ADVICE =
-      "If items may fail alone, use one guard.run for each item instead of one transaction for all, and catch the exception outside that call";
+      "If items may fail alone, use one guard.run for each item, without fenced = true or another transaction around them, and catch the exception outside that call";
 
   private static final String REASON =
       "Nothing of the guarded transaction is stored, probably because the work has caught the exception of a @Transactional method or a repository that had joined it";
@@ -22,11 +22,21 @@ public final class RollbackOnly {
 
   /** Commits a guarded transaction. */
   public static void commit(PlatformTransactionManager manager, TransactionStatus transaction) {
-    boolean isRollbackOnly = transaction.isRollbackOnly();
+    boolean isRollbackOnly = isMarked(transaction);
     try {
       manager.commit(transaction);
     } catch (UnexpectedRollbackException e) {
       throw isRollbackOnly ? explained(e) : e;
+    }
+  }
+
+  /** Never throws, because the commit has to follow, which alone cleans up the transaction. */
+  public static boolean isMarked(TransactionStatus transaction) {
+    try {
+      return transaction.isRollbackOnly();
+    } catch (RuntimeException e) {
+      // JPA may refuse to answer if the work has ended the transaction. The commit reports that.
+      return false;
     }
   }
 
