@@ -15,6 +15,7 @@ import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -107,9 +108,22 @@ class LockStartupTest {
 
   static class InitializingSeeder extends Seeder implements InitializingBean {}
 
+  static class NamedInitMethod {
+    @Bean(initMethod = "afterPropertiesSet")
+    Seeder seeder() {
+      return new Seeder();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(
-      classes = {Cache.class, LazyCache.class, OverridingCache.class, InitializingSeeder.class})
+      classes = {
+        Cache.class,
+        LazyCache.class,
+        OverridingCache.class,
+        InitializingSeeder.class,
+        NamedInitMethod.class
+      })
   void aLockedInitMethodGetsAWarningAndTheApplicationStarts(Class<?> bean) {
     application
         .withUserConfiguration(bean)
