@@ -35,7 +35,7 @@ final class SimulatedTaskTest {
         replica ->
             SingletonTask.start(
                 replica.client().leaderLatch("reports"),
-                OnFailure.RESIGN, // is a write done or not? begin anew, with a new token
+                OnFailure.RESIGN, // A new token fences a write whose outcome is unknown.
                 lease -> {
                   FencingToken token = lease.token();
                   long count = call(replica, () -> archive.seal(token));
