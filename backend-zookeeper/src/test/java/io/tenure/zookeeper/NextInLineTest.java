@@ -2,8 +2,11 @@ package io.tenure.zookeeper;
 
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
+import static io.tenure.testkit.Eventually.failure;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.spi.Detail;
+import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
 import io.tenure.spi.EntrySpec;
@@ -13,6 +16,7 @@ import io.tenure.spi.StoreSession;
 import io.tenure.testkit.WatchedEntry;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.ZooDefs.OpCode;
@@ -143,6 +147,31 @@ class NextInLineTest extends StoreTest {
     link.releaseAnswers();
 
     turn.assertReports("own", "ahead");
+  }
+
+  /** The listing shows nothing ahead, so the core would grant the lock without any watch. */
+  @Test
+  void anEntryThatIsDeletedBeforeItsQueueIsListedIsCreatedAgain() {
+    Turn earlier = new Turn(QUEUE);
+    answer(waiter.remove(earlier.own));
+    EntrySpec spec = new EntrySpec("f".repeat(32), "w", bytes("waiter"));
+    link.holdAnswers();
+    CompletionStage<Enqueued> joined = waiter.enqueue(QUEUE, spec);
+    eventually(() -> assertThat(entries()).hasSize(2));
+    Entry deleted = entries().get(1);
+    answer(operator.change(deleted, Optional.empty()));
+    answer(holder.remove(earlier.ahead));
+
+    link.releaseAnswers();
+
+    assertThat(failure(joined)).rootCause().hasMessageContaining("deleted");
+    Entry again = answer(waiter.enqueue(QUEUE, spec)).self();
+    assertThat(again.revision()).isGreaterThan(deleted.revision());
+    assertThat(entries()).hasSize(1);
+  }
+
+  private List<Entry> entries() {
+    return answer(operator.read(QUEUE, Detail.PAYLOADS)).entries();
   }
 
   @Test
