@@ -57,7 +57,7 @@ final class ConnectionSlot {
       connection = quota.open(opener);
       succeeded();
     }
-    return connection.db().guardedBy(checks.readOnly());
+    return connection.db().guardedBy(checks.readOnly(), checks.finder());
   }
 
   void succeeded() {

@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param tag marks the connection's transactions for {@link AbandonedBackends}
  * @param lockTimeout how long a statement may wait for a lock
  * @param readOnly refuses the transactions on a frozen database, or is empty to allow them
+ * @param finder knows which server may answer a {@linkplain Sql#read read}, or is empty if any may
  * @param schema the schema that qualifies the table names, or empty until it is known
  * @param session the session on whose behalf the request runs, or 0
  */
@@ -20,23 +21,26 @@ record Db(
     long tag,
     Duration lockTimeout,
     Optional<ReadOnlyDefault> readOnly,
+    Optional<PrimaryFinder> finder,
     Optional<Schema> schema,
     long session) {
 
   static Db of(Connection connection, long tag, Duration lockTimeout) {
-    return new Db(connection, tag, lockTimeout, Optional.empty(), Optional.empty(), 0);
+    return new Db(
+        connection, tag, lockTimeout, Optional.empty(), Optional.empty(), Optional.empty(), 0);
   }
 
-  Db guardedBy(ReadOnlyDefault guard) {
-    return new Db(connection, tag, lockTimeout, Optional.of(guard), schema, session);
+  Db guardedBy(ReadOnlyDefault guard, PrimaryFinder chooser) {
+    return new Db(
+        connection, tag, lockTimeout, Optional.of(guard), Optional.of(chooser), schema, session);
   }
 
   Db in(Schema other) {
-    return new Db(connection, tag, lockTimeout, readOnly, Optional.of(other), session);
+    return new Db(connection, tag, lockTimeout, readOnly, finder, Optional.of(other), session);
   }
 
   Db onBehalfOf(long other) {
-    return new Db(connection, tag, lockTimeout, readOnly, schema, other);
+    return new Db(connection, tag, lockTimeout, readOnly, finder, schema, other);
   }
 
   /**
@@ -44,7 +48,7 @@ record Db(
    * requests while they wait for a database lock.
    */
   Db withShortLockTimeout() {
-    return new Db(connection, tag, lockTimeout.dividedBy(10), readOnly, schema, session);
+    return new Db(connection, tag, lockTimeout.dividedBy(10), readOnly, finder, schema, session);
   }
 
   /** Runs statements that have no parameters and need no schema. */

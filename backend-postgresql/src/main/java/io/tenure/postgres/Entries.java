@@ -69,11 +69,11 @@ final class Entries {
           SELECT queue, revision, id, kind, session, CASE WHEN :payloads THEN payload END
           FROM tenure_entry WHERE queue = :queue AND revision >= :floor ORDER BY revision""";
 
-  private static final Sql READ = Sql.transaction(ROWS);
+  private static final Sql READ = Sql.read(ROWS);
   private static final Sql READ_AGAIN = Sql.transaction(Sessions.STATE, ROWS);
 
   private static final Sql QUEUES =
-      Sql.transaction(
+      Sql.read(
           """
           SELECT DISTINCT substr(queue, length(:directory) + 2) FROM tenure_entry
           WHERE queue >= :directory || '/' AND queue < :directory || '0'

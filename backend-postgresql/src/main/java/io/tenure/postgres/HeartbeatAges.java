@@ -10,7 +10,7 @@ import java.util.Set;
 /** Reads for operators how long ago sessions were renewed, by the server's clock. */
 final class HeartbeatAges {
   private static final Sql READ =
-      Sql.transaction(
+      Sql.read(
           """
           SELECT id, CAST(1000 * extract(epoch FROM clock_timestamp() - renewed) AS bigint)
           FROM tenure_session WHERE id = ANY (:sessions)""");

@@ -1,23 +1,38 @@
 package io.tenure.postgres;
 
 import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Expected;
 import io.tenure.Lease;
+import io.tenure.spi.Backend;
+import io.tenure.spi.Detail;
+import io.tenure.spi.Entry;
+import io.tenure.spi.EntrySpec;
+import io.tenure.spi.Mutation;
+import io.tenure.spi.QueueName;
+import io.tenure.spi.QueueView;
+import io.tenure.spi.StoreConnection;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.PgBouncer;
 import io.tenure.testkit.server.PostgresCluster;
 import io.tenure.testkit.server.StoreServer;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * A paused PgBouncer keeps a client's connections open and holds its requests back, while the
@@ -26,6 +41,8 @@ import org.junit.jupiter.api.Test;
 @NeedsStore("postgresql")
 @Tag("full")
 class HiddenRestartTest {
+  private static final QueueName QUEUE = new QueueName("default/election/e");
+
   private final Patient patient = new Patient();
   private final AtomicReference<Runnable> beforeNextRace = new AtomicReference<>(() -> {});
 
@@ -36,6 +53,26 @@ class HiddenRestartTest {
   private PgBouncer secondPooler;
   private PoolerConsole console;
   private CoordinationClient pooled;
+
+  /** The requests that read without a session. */
+  enum Read {
+    CELL,
+    QUEUE,
+    DIRECTORY,
+    HEARTBEATS;
+
+    /** Returns whether the read finds what {@link HiddenRestartTest#write} has written. */
+    CompletionStage<Boolean> finds(StoreConnection store, Entry entry) {
+      return switch (this) {
+        case CELL -> store.get(entry.id()).thenApply(Optional::isPresent);
+        case QUEUE ->
+            store.read(entry.queue(), Detail.NAMES).thenApply(it -> it.entries().contains(entry));
+        case DIRECTORY -> store.queues("default/election").thenApply(it -> it.contains("e"));
+        case HEARTBEATS ->
+            ((Store) store).sinceHeartbeat(Set.of(entry.locator())).thenApply(it -> !it.isEmpty());
+      };
+    }
+  }
 
   @BeforeEach
   void start() throws IOException {
@@ -49,14 +86,17 @@ class HiddenRestartTest {
   }
 
   private CoordinationClient pooledClient() {
+    return patient.unaware(pooledBackend());
+  }
+
+  private Backend pooledBackend() {
     String address =
         "postgresql://%s,%s/postgres?prepareThreshold=0"
             .formatted(firstPooler.address(), secondPooler.address());
-    return patient.unaware(
-        PostgresBackend.builder(address)
-            .pollEvery(Duration.ofMillis(100))
-            .threads(group -> group.equals("connect") ? this::racer : Thread::new)
-            .build());
+    return PostgresBackend.builder(address)
+        .pollEvery(Duration.ofMillis(100))
+        .threads(group -> group.equals("connect") ? this::racer : Thread::new)
+        .build();
   }
 
   @AfterEach
@@ -141,6 +181,44 @@ class HiddenRestartTest {
     assertThat(patient.client(second.url()).cells().get("k")).isPresent();
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void aReadIsAnsweredByThePromotedServer(Read read) throws Exception {
+    StoreConnection reader = connectedStore();
+    failOverAndRestartFormerPrimary();
+    StoreConnection direct = patient.store(second.url());
+    Entry entry = write(direct);
+
+    CompletionStage<Boolean> found = read.finds(reader, entry);
+    console.execute("RESUME postgres");
+
+    assertThat(answer(found)).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPlainRestartFailsNoRead(Read read) throws Exception {
+    StoreConnection reader = connectedStore();
+    Entry entry = write(patient.store(first.url()));
+    restartPrimary();
+
+    assertThat(answer(read.finds(reader, entry))).isTrue();
+  }
+
+  @Test
+  void anObserverSeesTheQueueOfThePromotedServer() throws Exception {
+    AtomicReference<QueueView> latest = new AtomicReference<>();
+    patient.store(pooledBackend()).watch(QUEUE, Detail.NAMES, latest::set, error -> {});
+    write(patient.store(first.url()));
+    eventually(
+        () -> assertThat(latest).hasValueMatching(it -> it != null && it.entries().size() == 1));
+    failOverAndRestartFormerPrimary();
+    write(patient.store(second.url()));
+    console.execute("RESUME postgres");
+
+    eventually(() -> assertThat(latest.get().entries()).hasSize(2));
+  }
+
   @Test
   void aPlainRestartFailsNoCallAndEndsNoLease() throws Exception {
     connectWithoutSession(pooled);
@@ -167,6 +245,26 @@ class HiddenRestartTest {
     client.election("e").observe(leader -> observed.complete(true));
     answer(observed);
     client.cells().compareAndSwap("before", Expected.absent(), new byte[1]);
+  }
+
+  /** Returns a backend with an open connection, and with no core that would repeat its reads. */
+  private StoreConnection connectedStore() {
+    StoreConnection store = patient.store(pooledBackend());
+    answer(store.write(List.of(creation("before"))));
+    return store;
+  }
+
+  /** Adds an entry to the queue, and creates a cell with that entry's id as its key. */
+  private static Entry write(StoreConnection store) {
+    EntrySpec spec = Patient.entry();
+    answer(answer(store.openSession()).enqueue(QUEUE, spec));
+    answer(store.write(List.of(creation(spec.id()))));
+    List<Entry> entries = answer(store.read(QUEUE, Detail.NAMES)).entries();
+    return entries.get(entries.size() - 1);
+  }
+
+  private static Mutation creation(String key) {
+    return new Mutation(key, Expected.absent(), Optional.of(new byte[1]), false);
   }
 
   private void assertPooledClientWaitsFor(Lease lease) throws InterruptedException {
