@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param tag marks the connection's transactions for {@link AbandonedBackends}
  * @param lockTimeout how long a statement may wait for a lock
  * @param readOnly refuses the transactions on a frozen database, or is empty to allow them
- * @param finder knows which server may answer a {@linkplain Sql#read read}, or is empty if any may
+ * @param finder knows which server may answer a {@link CheckedRead}, or is empty if any may
  * @param schema the schema that qualifies the table names, or empty until it is known
  * @param session the session on whose behalf the request runs, or 0
  */

@@ -69,11 +69,11 @@ final class Entries {
           SELECT queue, revision, id, kind, session, CASE WHEN :payloads THEN payload END
           FROM tenure_entry WHERE queue = :queue AND revision >= :floor ORDER BY revision""";
 
-  private static final Sql READ = Sql.read(ROWS);
+  private static final CheckedRead READ = new CheckedRead(ROWS);
   private static final Sql READ_AGAIN = Sql.transaction(Sessions.STATE, ROWS);
 
-  private static final Sql QUEUES =
-      Sql.read(
+  private static final CheckedRead QUEUES =
+      new CheckedRead(
           """
           SELECT DISTINCT substr(queue, length(:directory) + 2) FROM tenure_entry
           WHERE queue >= :directory || '/' AND queue < :directory || '0'
@@ -131,7 +131,7 @@ final class Entries {
   static QueueView read(Db db, QueueName queue, Detail detail) throws SQLException {
     Map<String, ?> values =
         Map.of("queue", queue.path(), "floor", 0L, "payloads", detail == Detail.PAYLOADS);
-    return new QueueView(entries(READ.last(db, values)), 0);
+    return new QueueView(entries(READ.first(db, values)), 0);
   }
 
   /**
@@ -172,7 +172,7 @@ final class Entries {
   }
 
   static List<String> queues(Db db, String directory) throws SQLException {
-    return QUEUES.last(db, Map.of("directory", directory)).stream()
+    return QUEUES.first(db, Map.of("directory", directory)).stream()
         .map(row -> row.text(0))
         .toList();
   }

@@ -48,7 +48,8 @@ record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> ses
       ORDER BY e.revision""";
 
   private static final Sql ONLY_ENTRIES = Sql.transaction(ENTRIES);
-  private static final Sql EVERYTHING = Sql.read(ENTRIES, QUEUES, ExpiryQueries.OBSERVED);
+  private static final CheckedRead EVERYTHING =
+      new CheckedRead(ENTRIES, QUEUES, ExpiryQueries.OBSERVED);
 
   /**
    * A range of revisions in a queue. The client checks whether the sessions that own the entries in

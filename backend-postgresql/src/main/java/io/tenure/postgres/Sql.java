@@ -74,9 +74,6 @@ final class Sql {
    */
   private final int skipped;
 
-  /** Whether the last result set has the server's identity, for a {@link #read}. */
-  private final boolean checksServer;
-
   private record Parameter(String name, boolean isEach) {
     Object in(Db db, ReadOnlyDefault.Question question, Map<String, ?> values) {
       Object value =
@@ -96,17 +93,12 @@ final class Sql {
   }
 
   private Sql(String text, int skipped) {
-    this(text, skipped, false);
-  }
-
-  private Sql(String text, int skipped, boolean checksServer) {
     Matcher found = PARAMETER.matcher(Routing.requirePrimary(text));
     this.parameters =
         found.results().map(one -> new Parameter(one.group(2), one.group(1) != null)).toList();
     this.forMany = found.replaceAll(one -> one.group(1) == null ? "?" : "unnest(?");
     this.forOne = found.replaceAll(one -> one.group(1) == null ? "?" : "(?");
     this.skipped = skipped;
-    this.checksServer = checksServer;
   }
 
   /** Creates a statement that runs in the connection's current transaction, if there is one. */
@@ -120,16 +112,6 @@ final class Sql {
    */
   static Sql transaction(String... statements) {
     return new Sql(BEGIN + ";" + committed(statements), 1);
-  }
-
-  /**
-   * Creates a {@link #transaction} of queries that no session vouches for. It throws {@link
-   * History.Changed} unless the client {@linkplain PrimaryFinder#hasChosen has chosen} the server
-   * that answers, because a pooler may have passed it to a former primary.
-   */
-  static Sql read(String... queries) {
-    String identity = "SELECT " + Server.IDENTITY;
-    return new Sql(BEGIN + ";" + committed(String.join(";\n", queries), identity), 1, true);
   }
 
   /**
@@ -190,18 +172,8 @@ final class Sql {
           db.readOnly().get().answer(question, ReadOnlyDefault.Value.parse(value.get()));
         }
       }
-      List<List<Row>> answers = Row.all(statement, skipped);
-      return checksServer ? fromChosenServer(db, answers) : answers;
+      return Row.all(statement, skipped);
     }
-  }
-
-  private static List<List<Row>> fromChosenServer(Db db, List<List<Row>> answers) {
-    int last = answers.size() - 1;
-    String identity = answers.get(last).get(0).text(0);
-    if (db.finder().isPresent() && !db.finder().get().hasChosen(identity)) {
-      throw new History.Changed();
-    }
-    return answers.subList(0, last);
   }
 
   private boolean isOne(Db db, ReadOnlyDefault.Question question, Map<String, ?> values) {

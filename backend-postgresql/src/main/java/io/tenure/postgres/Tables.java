@@ -87,7 +87,13 @@ final class Tables {
   <T> T ifPresent(Db db, T otherwise, Requests.Work<T> work) throws SQLException {
     return againIfDropped(
         db,
-        same -> findAndValidate(db) ? work.run(db.in(choice.known().orElseThrow())) : otherwise);
+        same -> {
+          if (findAndValidate(db)) {
+            return work.run(db.in(choice.known().orElseThrow()));
+          }
+          CheckedRead.checkServer(db);
+          return otherwise;
+        });
   }
 
   /** Runs work that writes, after creating or repairing the tables if necessary. */

@@ -195,6 +195,17 @@ class HiddenRestartTest {
     assertThat(answer(found)).isTrue();
   }
 
+  @Test
+  void aReaderFindsTablesThatOnlyThePromotedServerHas() throws Exception {
+    StoreConnection reader = patient.store(pooledBackend());
+    assertThat(answer(reader.get("k"))).isEmpty();
+    failOverAndRestartFormerPrimary();
+    answer(patient.store(second.url()).write(List.of(creation("k"))));
+    console.execute("RESUME postgres");
+
+    assertThat(answer(reader.get("k"))).isPresent();
+  }
+
   @ParameterizedTest
   @EnumSource
   void aPlainRestartFailsNoRead(Read read) throws Exception {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.BackendRefusedException;
 import io.tenure.CoordinationClient;
+import io.tenure.Expected;
 import io.tenure.Lease;
 import io.tenure.spi.Detail;
 import io.tenure.spi.QueueView;
@@ -58,6 +59,22 @@ class TablesTest extends WithDatabase {
       database.execute("CREATE SCHEMA locks");
       client.lock("x").acquire();
       assertThat(database.number("SELECT count(*) FROM locks.tenure_entry")).isOne();
+    }
+  }
+
+  /** Only a client that chooses among hosts needs the server's start time for a read. */
+  @Test
+  void aReaderWithOneHostNeedsOnlyTheRightToSelect() throws InterruptedException {
+    try (CoordinationClient writer = patient.client(url);
+        CoordinationClient reader = patient.client(url.replaceFirst("user=.*", "user=reader"))) {
+      writer.cells().compareAndSwap("k", Expected.absent(), new byte[1]);
+      database.execute(
+          """
+          CREATE ROLE reader LOGIN;
+          GRANT SELECT ON ALL TABLES IN SCHEMA public TO reader;
+          REVOKE EXECUTE ON FUNCTION pg_postmaster_start_time FROM PUBLIC""");
+
+      assertThat(reader.cells().get("k")).isPresent();
     }
   }
 
