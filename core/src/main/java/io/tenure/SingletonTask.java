@@ -34,7 +34,7 @@ import java.util.concurrent.CompletionStage;
  * fencing token protects its data. Two runs of one task never overlap within a process. Until the
  * stuck work has returned, this process resigns whenever it is elected again, reports {@link
  * CoordinationEvent.TaskStuck}, and lists the problem in {@link Health#problems()}. That list also
- * includes work that has failed three times in a row.
+ * includes work that has failed three times in a row, and a job whose failed run was given up.
  */
 public interface SingletonTask extends AutoCloseable {
   /** The application code that runs while this process leads. */

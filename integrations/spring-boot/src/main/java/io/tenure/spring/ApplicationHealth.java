@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 record ApplicationHealth(Map<String, CoordinationClient> clients, LeaderScheduledTasks jobs) {
   /** The sentence about a failing job, whose group ends after the class of the exception. */
   private static final Pattern FAILURE =
-      Pattern.compile("(?s)(has failed \\d+ times in a row: [\\w$]+(\\.[\\w$]+)*+).*");
+      Pattern.compile("(?s)(has failed (?:once|\\d+ times in a row): [\\w$]+(\\.[\\w$]+)*+).*");
 
   boolean isDown() {
     return clients.values().stream()

@@ -162,6 +162,9 @@ final class ProgressWriter {
     scope.host().remember(next);
     if (!told.cancels(run)) {
       log.skipped(scope.id(), run);
+      if (scope.id().key().isEmpty()) {
+        scope.term().runGivenUp();
+      }
     }
     cells.publisher().gaveUp(run, told.cancels(run), next.first(cells.schedule()));
     if (action.isLate()) {
