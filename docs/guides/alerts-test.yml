@@ -181,3 +181,17 @@ tests:
           - exp_labels: {job: billing, event: LeaseLeaked, severity: warning}
             exp_annotations:
               summary: A lease was never closed, so its lock may be stuck. The log names the lock.
+  - name: one replica has been impaired for long, and another only briefly
+    interval: 1m
+    input_series:
+      - series: 'tenure_impaired{job="billing",instance="a"}'
+        values: 1x90
+      - series: 'tenure_impaired{job="billing",instance="b"}'
+        values: 0x85 1x4
+    alert_rule_test:
+      - eval_time: 90m
+        alertname: TenureImpaired
+        exp_alerts:
+          - exp_labels: {job: billing, instance: a, severity: warning}
+            exp_annotations:
+              summary: Some work may not get done in this replica. Its health says why.

@@ -28,6 +28,13 @@ groups:
           severity: critical
         annotations:
           summary: The client cannot use the store. Its health says why.
+      - alert: TenureImpaired
+        expr: tenure_impaired == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Some work may not get done in this replica. Its health says why.
       # Raise the limit of 1800 s if a run may take longer. The window bridges a failover, so the alert does not start again.
       - alert: TenureJobOverdue
         expr: |

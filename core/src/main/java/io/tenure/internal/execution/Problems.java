@@ -12,20 +12,34 @@ import java.util.concurrent.ConcurrentSkipListMap;
  * under a key, and clears the key when the problem is solved. This class is thread-safe.
  */
 public final class Problems {
-  private record Problem(String sentence, boolean refusal) {}
+  private enum Kind {
+    OTHER,
+    IMPAIRMENT,
+    REFUSAL
+  }
+
+  private record Problem(String sentence, Kind kind) {}
 
   private final Map<String, Problem> present = new ConcurrentSkipListMap<>();
 
   /** Reports a problem that does not stop the client from working. */
   public void report(String key, String sentence) {
-    present.put(key, new Problem(sentence, false));
+    present.put(key, new Problem(sentence, Kind.OTHER));
+  }
+
+  /**
+   * Reports a problem that raises an alert for as long as it is listed. Use it only if work may not
+   * get done, no other alert lasts as long, and the problem ends when its cause does.
+   */
+  public void impaired(String key, String sentence) {
+    present.put(key, new Problem(sentence, Kind.IMPAIRMENT));
   }
 
   /**
    * Reports that the store refuses the client, which makes its health {@link Health.Status#DOWN}.
    */
   public void refused(String key, String sentence) {
-    present.put(key, new Problem(sentence, true));
+    present.put(key, new Problem(sentence, Kind.REFUSAL));
   }
 
   public void clear(String key) {
@@ -38,7 +52,11 @@ public final class Problems {
   }
 
   public boolean hasRefusal() {
-    return present.values().stream().anyMatch(Problem::refusal);
+    return present.values().stream().anyMatch(it -> it.kind() == Kind.REFUSAL);
+  }
+
+  public boolean hasImpairment() {
+    return present.values().stream().anyMatch(it -> it.kind() == Kind.IMPAIRMENT);
   }
 
   public Optional<String> sentence(String key) {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +66,39 @@ class JobMetricsTest {
     leader.jobs().pause("reports");
     eventually(() -> assertThat(gauge(second, "tenure.job.paused")).isOne());
     next.close();
+  }
+
+  @Test
+  void anEmptyListOfKeysImpairsTheClientUntilItHasAKey() throws InterruptedException {
+    AtomicReference<Map<String, Schedule>> table =
+        new AtomicReference<>(Map.of("acme", Schedule.every(Duration.ofDays(1))));
+    leader.jobs().named("invoices").scheduleEach(table::get, (lease, key, due) -> {});
+    eventually(() -> assertThat(gauge(first, "tenure.job.next.due")).isFinite());
+
+    table.set(Map.of());
+    leader.jobs().reload("invoices");
+    eventually(() -> assertThat(gauge(first, "tenure.impaired")).isOne());
+
+    table.set(Map.of("none", Schedule.never()));
+    leader.jobs().reload("invoices");
+    eventually(() -> assertThat(gauge(first, "tenure.impaired")).isZero());
+  }
+
+  @Test
+  void aFailedRunAndAFitnessOfZeroImpairNothing() {
+    leader.leaderLatch("reports").fitness(() -> 0).start();
+    leader
+        .jobs()
+        .named("mail")
+        .attempts(1)
+        .schedule(
+            Schedule.fixedDelay(Duration.ofDays(1)),
+            (lease, due) -> {
+              throw new IllegalStateException("for this test");
+            });
+    eventually(() -> assertThat(leader.health().problems()).hasSize(2));
+
+    assertThat(gauge(first, "tenure.impaired")).isZero();
   }
 
   @Test

@@ -229,7 +229,7 @@ public final class ShardedTask implements SingletonTask {
   private void awaitWork(int shard, LatchTask task) {
     String problem = "shard '" + name(shard) + "'";
     if (!task.stopped.isDone()) {
-      context.problems.report(
+      context.problems.impaired(
           problem,
           problem + " cannot run in this process again, because its work ignores its interrupt");
     }

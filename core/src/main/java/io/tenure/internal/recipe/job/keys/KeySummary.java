@@ -139,7 +139,7 @@ final class KeySummary {
     if (count == 0) {
       context.problems.clear(problem + "absent");
     } else {
-      context.problems.report(
+      context.problems.impaired(
           problem + "absent",
           "job '%s': its function returns no keys, so none of its %d known keys runs; check the function's query, or return a key with Schedule.never() if none is left"
               .formatted(name, count));

@@ -114,7 +114,7 @@ public final class FunctionWatch {
         Durations.format(term.lease.heldFor()),
         Durations.format(patience));
     if (isCalling) {
-      context.problems.report(
+      context.problems.impaired(
           problem,
           "job '%s': a call of the function for its schedules has not returned, and this replica cannot run the job until it does; give the function's query a timeout"
               .formatted(latch.name()));

@@ -228,7 +228,7 @@ public final class ScheduleSource<T> implements AutoCloseable {
                 what,
                 hasAnswered ? "its last answer stays in force" : "nothing runs yet",
                 detail);
-    context.problems.report(problem, sentence);
+    context.problems.impaired(problem, sentence);
     log.warn("{}", sentence);
   }
 
