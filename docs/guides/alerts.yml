@@ -54,7 +54,7 @@ groups:
         annotations:
           summary: A run of {{ $labels.election }} was given up.
       - alert: TenureTaskProblem
-        expr: increase(tenure_problems_total{event=~"TaskFailed|TaskStuck|KeyStuck|RunInterrupted|RunsMissed"}[5m]) > 0
+        expr: increase(tenure_problems_total{event=~"CallbackFailed|TaskFailed|TaskStuck|KeyStuck|RunInterrupted|RunsMissed"}[5m]) > 0
         labels:
           severity: warning
         annotations:

@@ -17,9 +17,10 @@ package io.tenure;
  * and never while Tenure holds an internal lock. A listener may block without delaying renewals or
  * other listeners, unless the client has an executor with too few threads. It does delay its own
  * later calls, so <b>return from {@code elected}</b>, and use {@link SingletonTask} for work that
- * lasts as long as the term. A listener that is still in an earlier term one TTL after an election,
- * or the drain time if that is longer, is listed in {@link Health#problems()}, but its replica
- * keeps leading. Exceptions are logged and reported as events, and do not end the term.
+ * lasts as long as the term. {@link Health#problems()} lists a listener whose {@code elected} has
+ * thrown, or has not begun one TTL after the election, or after the drain time if that is longer.
+ * Its replica keeps leading, so resign if the component fails to start. Exceptions are logged and
+ * reported as events, and do not end the term.
  *
  * <p>A latch that is closed drops the calls that have not begun by the end of {@link
  * LeaderLatch#close()}. If {@code elected} is still running then, or at the end of the client's
