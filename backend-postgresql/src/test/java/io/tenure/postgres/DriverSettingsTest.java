@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.BackendRefusedException;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.spi.StoreConnection;
 import io.tenure.testkit.server.NeedsStore;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -48,6 +50,23 @@ public class DriverSettingsTest extends WithDatabase {
       }
       assertThat(Counting.flushes).hasValue(before + 20);
     }
+  }
+
+  /** Between two round trips, a pooler could move to another server. */
+  @Test
+  void aReadAndTheCheckOfItsServerAreOneRoundTrip() {
+    String twoHosts = url.replaceFirst("//([^/]+)/", "//$1,$1/");
+    StoreConnection store = patient.store(twoHosts + "&socketFactory=" + Counting.class.getName());
+    answer(patient.client(url).lock("x").acquireAsync()).close();
+    answer(store.get("k"));
+
+    int before = Counting.flushes.get();
+    for (int i = 0; i < 50; i++) {
+      answer(store.get("k"));
+    }
+
+    // A further connection, or a check of the address, adds a few.
+    assertThat(Counting.flushes).hasValueLessThan(before + 100);
   }
 
   @ParameterizedTest

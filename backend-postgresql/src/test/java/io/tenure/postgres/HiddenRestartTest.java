@@ -146,6 +146,26 @@ class HiddenRestartTest {
     assertPooledClientWaitsFor(lease);
   }
 
+  /** A read notices the restart itself. This request does not, so the race has to notice it. */
+  @Test
+  void aRequestWithoutACheckDoesNotKeepTheClientOnTheFormerPrimary() throws Exception {
+    StoreConnection store = connectedStore();
+    Entry entry = write(patient.store(first.url()));
+    failOverAndRestartFormerPrimary();
+    answer(patient.store(second.url()).write(List.of(creation("k"))));
+
+    console.execute("DISABLE postgres");
+    CompletionStage<Boolean> heldBack = store.change(entry, Optional.of(new byte[1]));
+    beforeNextRace.set(
+        () -> {
+          console.execute("ENABLE postgres");
+          console.execute("RESUME postgres");
+          answer(heldBack);
+        });
+
+    assertThat(answer(store.get("k"))).isPresent();
+  }
+
   @Test
   void anObserverOpensNoSessionOnTheFormerPrimary() throws Exception {
     connectWithoutSession(pooled);
