@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,6 +39,10 @@ final class Connections implements AutoCloseable {
   /** Whether a request of this client was ever answered. */
   private boolean everAnswered;
 
+  /** The servers that have closed this client's first connection at once, or null. */
+  private @Nullable String turnedAwayBy;
+
+  private CompletableFuture<?> admission = CompletableFuture.completedFuture(true);
   private boolean closed;
 
   /** Creates the first connection, which connects on demand. */
@@ -82,37 +85,39 @@ final class Connections implements AutoCloseable {
 
   private <T> CompletableFuture<T> on(
       Connection connection, Function<Connection, CompletableFuture<T>> send) {
-    return Futures.attempt(() -> send.apply(connection))
-        .whenComplete((answer, error) -> answered(connection, error == null))
-        .exceptionally(
-            error -> {
-              throw giveUpIfNeverConnected(connection, Stages.unwrap(error));
-            });
+    return admission()
+        .thenCompose(admitted -> send.apply(connection))
+        .whenComplete((answer, error) -> answered(connection, error));
   }
 
   /**
-   * Makes a rejected connection a permanent failure if this client has never been connected. A
-   * server rejects connections when it has too many from one address. If a new client kept trying,
-   * it could take the slot of another client that has to reconnect in order to keep its leases. A
-   * client that has been connected before keeps trying.
+   * Keeps a client that has never been connected, and was turned away, from connecting until the
+   * servers have room to spare. A server rejects connections when it has too many from one address.
+   * A new client that simply kept trying could take the place of another client that has to
+   * reconnect in order to keep its leases.
    */
-  private CompletionException giveUpIfNeverConnected(Connection connection, Throwable error) {
-    if (!(error instanceof ServerCheck.TurnedAway) || everAnswered()) {
-      return new CompletionException(error);
+  private synchronized CompletableFuture<?> admission() {
+    if (turnedAwayBy == null || everAnswered) {
+      return CompletableFuture.completedFuture(true);
     }
-    replace(connection);
-    return new CompletionException(
-        new StoreException(Outcome.REFUSED, String.valueOf(error.getMessage()), error));
+    if (admission.isDone()) {
+      admission = ServerCheck.awaitRoom(turnedAwayBy);
+    }
+    return admission;
   }
 
-  private synchronized boolean everAnswered() {
-    return everAnswered;
-  }
-
-  private void answered(Connection connection, boolean worked) {
+  private void answered(Connection connection, @Nullable Throwable error) {
     synchronized (this) {
-      everAnswered |= worked;
+      everAnswered |= error == null;
       requests.computeIfPresent(connection, (on, count) -> count == 1 ? null : count - 1);
+      if (error != null
+          && Stages.unwrap(error) instanceof ServerCheck.TurnedAway turnedAway
+          && !everAnswered) {
+        turnedAwayBy = turnedAway.connectString;
+        if (newest == connection && !closed) {
+          replaceNewest();
+        }
+      }
     }
     closeUnneeded();
   }

@@ -42,6 +42,9 @@ final class ServerCheck {
    */
   private static final int LISTEN_MILLIS = 300;
 
+  /** ZooKeeper's client pauses for up to a second before each attempt to reconnect. */
+  private static final int RECONNECT_MILLIS = 2_000;
+
   /** The start of each answer to the command srvr, which servers allow by default. */
   private static final Pattern STATUS =
       Pattern.compile("Zookeeper version|This ZooKeeper|srvr is not");
@@ -58,8 +61,11 @@ final class ServerCheck {
   static final class TurnedAway extends StoreException {
     private static final long serialVersionUID = 1L;
 
-    TurnedAway(String message) {
+    final String connectString;
+
+    TurnedAway(String message, String connectString) {
       super(Outcome.NOT_DONE, message);
+      this.connectString = connectString;
     }
   }
 
@@ -83,7 +89,28 @@ final class ServerCheck {
   static CompletableFuture<Optional<StoreException>> of(String connectString) {
     List<InetSocketAddress> servers = new ConnectStringParser(connectString).getServerAddresses();
     return Futures.all(servers.stream().map(ServerCheck::checkTwice).toList())
-        .thenApply(ServerCheck::reason);
+        .thenApply(results -> reason(results, connectString));
+  }
+
+  /**
+   * Completes if a server accepts a connection now, and again after the clients that reconnect have
+   * had time to take their places. Otherwise it fails with the reason.
+   */
+  static CompletableFuture<Void> awaitRoom(String connectString) {
+    return requireOpen(connectString)
+        .thenComposeAsync(
+            open -> requireOpen(connectString),
+            CompletableFuture.delayedExecutor(RECONNECT_MILLIS, MILLISECONDS, Runnable::run));
+  }
+
+  private static CompletableFuture<Void> requireOpen(String connectString) {
+    return of(connectString)
+        .thenAccept(
+            reason -> {
+              if (reason.isPresent()) {
+                throw reason.get();
+              }
+            });
   }
 
   /**
@@ -181,7 +208,7 @@ final class ServerCheck {
     }
   }
 
-  private static Optional<StoreException> reason(List<Result> results) {
+  private static Optional<StoreException> reason(List<Result> results, String connectString) {
     if (results.stream().anyMatch(result -> result.finding() == Finding.OPEN)) {
       return Optional.empty();
     }
@@ -198,7 +225,8 @@ final class ServerCheck {
                     + closed
                     + ". It does so when this address already has as many connections as"
                     + " maxClientCnxns allows, 60 by default. A proxy that cannot reach a server"
-                    + " behaves the same way"));
+                    + " behaves the same way",
+                connectString));
   }
 
   private static String servers(List<Result> results, Finding finding) {

@@ -3,11 +3,12 @@ package io.tenure.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.BackendRefusedException;
+import io.tenure.BackendUnavailableException;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -51,8 +52,8 @@ class ConnectionLimitTest extends StoreTest {
   void oneClientTooManyIsToldTheSetting() throws Exception {
     CoordinationClient late = client();
 
-    assertThatThrownBy(() -> late.lock("a").acquire())
-        .isInstanceOf(BackendRefusedException.class)
+    assertThatThrownBy(() -> late.lock("a").tryAcquire())
+        .isInstanceOf(BackendUnavailableException.class)
         .hasMessageContainingAll("maxClientCnxns", server.connectString());
 
     clients.get(0).close();
@@ -63,7 +64,9 @@ class ConnectionLimitTest extends StoreTest {
   @Test
   void andTakesNoOnesPlace() throws Exception {
     CoordinationClient late = client();
-    assertThatThrownBy(() -> late.lock("a").acquire()).isInstanceOf(BackendRefusedException.class);
+    assertThatThrownBy(() -> late.lock("a").tryAcquire())
+        .isInstanceOf(BackendUnavailableException.class);
+    CompletableFuture<Lease> waiting = late.lock("a").acquireAsync();
 
     server.dropConnections();
 
@@ -71,5 +74,6 @@ class ConnectionLimitTest extends StoreTest {
       assertThat(client.lock("another").tryAcquire(LONG_TIMEOUT)).get().satisfies(Lease::close);
     }
     assertThat(leases).allMatch(Lease::isHeld);
+    assertThat(waiting).isNotDone();
   }
 }
