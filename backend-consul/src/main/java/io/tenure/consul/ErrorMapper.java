@@ -48,7 +48,19 @@ final class ErrorMapper {
    * proxy cannot reach the agent. But healthy agents also refuse some requests with status 500.
    */
   static boolean isAgentsFault(Reply reply) {
-    return reply.status() == 429 || (reply.status() >= 500 && !isExpected(reply));
+    return reply.status() == 429
+        || isForeign404(reply)
+        || (reply.status() >= 500 && !isExpected(reply));
+  }
+
+  /**
+   * Recognizes a 404 that is not Consul's own for a missing key or session. A proxy answers so
+   * until it has its routes, but also if it lacks the error page for a request that it has sent.
+   */
+  private static boolean isForeign404(Reply reply) {
+    return reply.status() == 404
+        && reply.index().isEmpty()
+        && !reply.body().contains("Session id '");
   }
 
   private static boolean isExpected(Reply reply) {
@@ -91,7 +103,9 @@ final class ErrorMapper {
       return ": the ACL token is missing, or lacks a rule that Tenure's manual lists for Consul."
           + " Give the token as in consul://:token@host, or to the CLI in TENURE_TOKEN";
     }
-    return reply.status() == 404 ? ": this is not Consul's HTTP API" : "";
+    return reply.status() == 404
+        ? ": this is not Consul's HTTP API, or a proxy has no route to it"
+        : "";
   }
 
   /** Recognizes the answer to a request in plain text on the port for TLS. */
@@ -128,7 +142,8 @@ final class ErrorMapper {
         || status == 429) {
       return Outcome.NOT_DONE;
     }
-    return status >= 300 && status < 500 && status != 408 ? Outcome.REFUSED : request.lost();
+    boolean isRefusal = status >= 300 && status < 500 && status != 408 && !isForeign404(reply);
+    return isRefusal ? Outcome.REFUSED : request.lost();
   }
 
   /**

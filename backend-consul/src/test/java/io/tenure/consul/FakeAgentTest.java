@@ -97,8 +97,8 @@ class FakeAgentTest extends ConsulTest {
   void anotherServerIsNotMistakenForAnEmptyStore() throws Exception {
     StoreConnection backend =
         backend(closeLater(FakeAgent.answering(new Answer(404, "Not here", Map.of()))).url());
-    assertThat(outcome(backend.get("k"))).isEqualTo(Outcome.REFUSED);
-    assertThat(outcome(backend.read(plain, Detail.NAMES))).isEqualTo(Outcome.REFUSED);
+    assertThat(outcome(backend.get("k"))).isEqualTo(Outcome.NOT_DONE);
+    assertThat(outcome(backend.read(plain, Detail.NAMES))).isEqualTo(Outcome.NOT_DONE);
     StoreConnection other =
         backend(closeLater(FakeAgent.answering(Answer.ok("<html>Welcome</html>"))).url());
     assertThat(outcome(other.openSession())).isEqualTo(Outcome.UNKNOWN);
@@ -330,7 +330,8 @@ class FakeAgentTest extends ConsulTest {
         .hasMessage(
             "cannot open a session: "
                 + other.url()
-                + " answered 404 Not here: this is not Consul's HTTP API");
+                + " answered 404 Not here: this is not Consul's HTTP API, or a proxy has no route"
+                + " to it");
     FakeAgent silent = closeLater(FakeAgent.silent());
     assertThat(failure(withShortTimeout(silent.url()).get("k")))
         .hasMessage("cannot read k: no answer from " + silent.url() + " within 2000 ms");

@@ -126,7 +126,7 @@ class RegressionDetectorTest extends ConsulTest {
       strings = {"", "default backend - 404", "/v1/session/renew/some-session was not found here"})
   void aNotFoundThatIsNotConsulsDoesNotEndTheSession(String body) {
     renewal = new Answer(404, body, Map.of());
-    assertThat(outcome(session.heartbeat())).isEqualTo(Outcome.REFUSED);
+    assertThat(outcome(session.heartbeat())).isEqualTo(Outcome.NOT_DONE);
     renewal = Answer.renewed();
     assertThat(answer(session.heartbeat())).isEqualTo(TTL);
   }

@@ -103,7 +103,7 @@ final class ErrorMapper {
 
   private static Outcome outcome(Effect effect, Status status) {
     String says = description(status);
-    if (says.startsWith(PROXY_ANSWER)) {
+    if (isFromProxy(status)) {
       return effect.lost;
     }
     return switch (status.getCode()) {
@@ -119,6 +119,16 @@ final class ErrorMapper {
               : Outcome.NOT_DONE;
       default -> effect.lost;
     };
+  }
+
+  /**
+   * Recognizes a proxy's own answer. Envoy answers UNIMPLEMENTED without a text while it has no
+   * route, whereas a server names the service or method that it lacks.
+   */
+  private static boolean isFromProxy(Status status) {
+    String says = description(status);
+    return says.startsWith(PROXY_ANSWER)
+        || (status.getCode() == Code.UNIMPLEMENTED && says.isEmpty());
   }
 
   /**
@@ -151,9 +161,10 @@ final class ErrorMapper {
     if (isToken(says)) {
       return Outcome.NOT_DONE;
     }
-    return switch (Status.fromThrowable(cause == null ? new Throwable(says) : cause).getCode()) {
+    Status login = Status.fromThrowable(cause == null ? new Throwable(says) : cause);
+    return switch (login.getCode()) {
       case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, INTERNAL -> Outcome.NOT_DONE;
-      default -> Outcome.REFUSED;
+      default -> isFromProxy(login) ? Outcome.NOT_DONE : Outcome.REFUSED;
     };
   }
 
@@ -245,7 +256,7 @@ final class ErrorMapper {
       case UNAVAILABLE, DEADLINE_EXCEEDED -> true;
       case INTERNAL, UNKNOWN -> !says.startsWith(SERVER);
       case UNAUTHENTICATED -> status.getCause() != null && isMembersFault(status.getCause());
-      default -> says.startsWith(PROXY_ANSWER);
+      default -> isFromProxy(status);
     };
   }
 }
