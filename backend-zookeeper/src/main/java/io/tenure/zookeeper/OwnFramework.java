@@ -274,7 +274,8 @@ final class OwnFramework {
               watcher,
               canBeReadOnly,
               servers,
-              new LongAnswers(requireNonNullElseGet(config, ZKClientConfig::new)));
+              new LongAnswers(
+                  requireNonNullElseGet(config, ZKClientConfig::new), servers::isResolved));
       credentials.authenticate(client);
       Client made = new Client(client, connectString, servers);
       newest = Optional.of(made);

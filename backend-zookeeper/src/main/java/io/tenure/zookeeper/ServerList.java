@@ -42,6 +42,7 @@ final class ServerList implements HostProvider {
   private final Consumer<BooleanSupplier> onAttempt;
   private int triedSinceConnected;
   private long connectingAt;
+  private volatile boolean resolved;
   private OptionalLong provedAt = OptionalLong.empty();
 
   /**
@@ -107,7 +108,14 @@ final class ServerList implements HostProvider {
     if (hasSeveral() || addresses.size() > 1) {
       onAttempt.accept(() -> isUnderWay(attempt));
     }
-    return attempts.next(addresses);
+    InetSocketAddress next = attempts.next(addresses);
+    resolved = !next.isUnresolved();
+    return next;
+  }
+
+  /** Returns whether the latest result of {@link #next} has an IP address. */
+  boolean isResolved() {
+    return resolved;
   }
 
   boolean hasSeveral() {

@@ -93,7 +93,8 @@ class TlsConfigTest {
       throws Exception {
     ZKClientConfig config =
         new LongAnswers(
-            TlsConfig.of(new Access(Optional.of(SelfSigned.in(directory).authority()))));
+            TlsConfig.of(new Access(Optional.of(SelfSigned.in(directory).authority()))),
+            () -> true);
     Path first = location(config);
     assertThat(location(config)).isEqualTo(first);
 
