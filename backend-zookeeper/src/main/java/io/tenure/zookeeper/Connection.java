@@ -107,9 +107,14 @@ final class Connection {
               if (stat.isEmpty()) {
                 throw new StoreException(
                     Outcome.REFUSED,
-                    "the chroot of the connect string does not exist: create the node "
-                        + chroot()
-                        + " in ZooKeeper, or correct the connect string");
+                    chroot().contains(",")
+                        ? "the chroot "
+                            + chroot()
+                            + " does not exist: write the chroot only once, after the last server,"
+                            + " as in zk-1,zk-2/apps"
+                        : "the chroot of the connect string does not exist: create the node "
+                            + chroot()
+                            + " in ZooKeeper, or correct the connect string");
               }
               chrootSeen = true;
               return connected;
