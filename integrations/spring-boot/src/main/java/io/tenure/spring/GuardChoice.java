@@ -54,6 +54,19 @@ final class GuardChoice implements Fencing {
   }
 
   @Override
+  public Optional<DataSource> defaultDataSource() {
+    DataSource unique = beans.getBeanProvider(DataSource.class).getIfUnique();
+    boolean hasOwnLeaseGuard = !isAutoConfigured("springLeaseGuard") && leaseGuard() != null;
+    // Among several data sources, Spring gives the default guard the one named like its parameter.
+    if (unique == null && !hasOwnLeaseGuard && !beans.containsBean("dataSource")) {
+      // This throws and names the candidates, unless the application has one guard of its own.
+      fencingGuard();
+    }
+    return Optional.ofNullable(unique)
+        .filter(any -> isAutoConfigured(DEFAULT_GUARD) && !hasOwnLeaseGuard);
+  }
+
+  @Override
   public boolean usesTable() {
     return usesTable;
   }

@@ -75,6 +75,11 @@ final class MongoFencing implements Fencing {
   }
 
   @Override
+  public Optional<DataSource> defaultDataSource() {
+    return sql.defaultDataSource();
+  }
+
+  @Override
   public void checkServer(Optional<TransactionManager> declared) {
     new StandaloneCheck(beans, mentions).start(declared);
   }

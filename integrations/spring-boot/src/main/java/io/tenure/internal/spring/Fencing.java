@@ -36,6 +36,12 @@ public interface Fencing {
   void createTable();
 
   /**
+   * Returns the data source of the default guards, or empty if the application has its own guard.
+   * Throws if they cannot choose among several.
+   */
+  Optional<DataSource> defaultDataSource();
+
+  /**
    * Warns if the server of a fenced job has no transactions. This method does not wait for the
    * server.
    *

@@ -173,6 +173,9 @@ record ScheduledMethod(
       // A method reference would load the class also in an application without spring-tx.
       if (fencedBy.isPresent()) {
         fencedBy.get().prepare();
+        if (!isOff()) {
+          fencedBy.get().checkPrimaryBeans();
+        }
       }
     } catch (IllegalArgumentException e) {
       throw mistake(method, e);
