@@ -10,12 +10,20 @@ import java.util.function.Consumer;
  * for all its locks and elections.
  *
  * <pre>{@code
- * Backend backend = EtcdBackend.connect("http://localhost:2379");
- * try (CoordinationClient client = CoordinationClient.create(backend);
- *     Lease lease = client.lock("accounts/42").acquire()) {
- *   updateAccount(lease.token());
+ * var client = CoordinationClient.create(Backend.connect("postgresql://app@db/shop"));
+ * var database = GuardedDatabase.using(dataSource).createTable();
+ * try (Lease lease = client.lock("accounts/42").acquire()) {
+ *   database.run(lease, tx -> withdraw(tx));
  * }
  * }</pre>
+ *
+ * <ul>
+ *   <li>To take a lock, call {@link #lock}.
+ *   <li>To run work in one replica, pass a {@link #leaderLatch} to {@link SingletonTask#start}.
+ *   <li>To run a job on a schedule, call {@link Jobs#named} on {@link #jobs}.
+ *   <li>To reject the late writes of a former holder, write through {@code
+ *       io.tenure.fencing.GuardedDatabase}.
+ * </ul>
  *
  * <p>The client opens its session on demand, renews it with heartbeats, and opens a new session
  * after a loss. The leases of a lost session stay lost.

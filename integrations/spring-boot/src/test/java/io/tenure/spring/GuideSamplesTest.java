@@ -65,6 +65,7 @@ class GuideSamplesTest {
   void theSlowProviderIsCalledOnceUnderTheLockAndOutsideATransaction() {
     application
         .withBean(Payments.Provider.class, () -> this::charge)
+        .withBean(Payments.FencedOrders.class)
         .withBean(Payments.class)
         .run(
             context -> {
