@@ -38,18 +38,6 @@ class EntriesTest extends ConsulTest {
   }
 
   @Test
-  void entriesAreOrderedByArrivalAndThoseAheadAreReturned() {
-    Enqueued first = enqueue(session(), "one");
-    Enqueued second = enqueue(session(), "two");
-    Enqueued third = enqueue(session(), "three");
-
-    assertThat(first.ahead()).isEmpty();
-    assertThat(ids(second.ahead())).containsExactly(first.self().id());
-    assertThat(ids(third.ahead())).containsExactly(first.self().id(), second.self().id());
-    assertThat(third.version()).isGreaterThanOrEqualTo(third.self().order());
-  }
-
-  @Test
   void theTokenIsTheIndexOfTheEntrysCreation() {
     Enqueued mine = enqueue(session(), "a");
     assertThat(mine.self().revision()).isEqualTo(createIndex(mine.self()));
@@ -66,51 +54,10 @@ class EntriesTest extends ConsulTest {
   }
 
   @Test
-  void theSameEntryAgainKeepsItsPlace() {
-    StoreSession session = session();
-    EntrySpec spec = entry("a");
-    Enqueued once = answer(session.enqueue(queue, spec));
-    enqueue(session(), "b");
-    Enqueued twice = answer(session.enqueue(queue, spec));
-
-    assertThat(twice.self().order()).isEqualTo(once.self().order());
-    assertThat(twice.self().revision()).isEqualTo(once.self().revision());
-    assertThat(twice.ahead()).isEmpty();
-    assertThat(operator().keys(prefix())).hasSize(2);
-  }
-
-  @Test
   void anEntryOfAnotherSessionIsNotTaken() {
     EntrySpec spec = entry("a");
     answer(session().enqueue(queue, spec));
     assertThat(outcome(session().enqueue(queue, spec))).isEqualTo(Outcome.REFUSED);
-  }
-
-  @Test
-  void updatingKeepsPlaceAndRevision() {
-    StoreConnection backend = connect();
-    StoreSession session = session(backend);
-    Enqueued mine = enqueue(session, "a");
-    answer(session.update(mine.self(), bytes("b")));
-
-    Entry now = entries(backend).get(0);
-    assertThat(now.order()).isEqualTo(mine.self().order());
-    assertThat(now.revision()).isEqualTo(mine.self().revision());
-    assertThat(now.payload().orElseThrow()).asString().isEqualTo("b");
-    answer(session.remove(mine.self()));
-    assertThat(outcome(session.update(mine.self(), bytes("c")))).isEqualTo(Outcome.NOT_DONE);
-    assertThat(entries(backend)).isEmpty();
-  }
-
-  @Test
-  void anEntryMayBeRemovedAgain() {
-    StoreSession session = session();
-    Enqueued mine = enqueue(session, "a");
-    enqueue(session, "b");
-
-    answer(session.remove(mine.self()));
-    answer(session.remove(mine.self()));
-    assertThat(operator().keys(prefix())).hasSize(1);
   }
 
   @Test
@@ -119,18 +66,6 @@ class EntriesTest extends ConsulTest {
     StoreSession session = session();
 
     assertThat(answer(session.withdraw(queue, theirs.self().id()))).isFalse();
-    assertThat(operator().keys(prefix())).hasSize(1);
-  }
-
-  @Test
-  void anEntryWhoseAnswerWasLostIsFoundByItsId() {
-    StoreSession session = session();
-    EntrySpec spec = entry("a");
-    answer(session.enqueue(queue, spec));
-    enqueue(session, "b");
-
-    assertThat(answer(session.withdraw(queue, spec.id()))).isTrue();
-    assertThat(answer(session.withdraw(queue, spec.id()))).isFalse();
     assertThat(operator().keys(prefix())).hasSize(1);
   }
 
@@ -209,11 +144,6 @@ class EntriesTest extends ConsulTest {
         .containsExactly(mine.self().id());
     assertThat(entries(backend)).isEmpty();
     assertThat(answer(session.remove(mine.self()))).isTrue();
-  }
-
-  @Test
-  void aQueueThatDoesNotExistReadsAsEmpty() {
-    assertThat(answer(connect().read(queue, Detail.NAMES)).entries()).isEmpty();
   }
 
   @Test

@@ -55,22 +55,6 @@ class CellsTest extends StoreTest {
   }
 
   @Test
-  void noExpectationOfSomethingMatchesAnEmptyCell() throws Exception {
-    StoreConnection backend = connect();
-    String k = key();
-    for (Expected expected :
-        List.of(
-            Expected.version(0),
-            Expected.version(-1),
-            Expected.version(Long.MAX_VALUE),
-            Expected.value(new byte[0]))) {
-      assertThat(Eventually.answer(backend.write(List.of(put(k, expected, "v")))))
-          .isEqualTo(new Mismatch(0, Optional.empty()));
-    }
-    assertThat(Eventually.answer(backend.get(k))).isEmpty();
-  }
-
-  @Test
   void asManyCellsAsThePromisedNumberAreWrittenAtOnceUnderAGuard() throws Exception {
     StoreSession session = session();
     Entry guard = Eventually.answer(session.enqueue(queue(), entry())).self();
@@ -105,43 +89,6 @@ class CellsTest extends StoreTest {
     Eventually.answer(connect().write(List.of(create(k, "there", false))));
     assertThat(Eventually.answer(session.write(Optional.of(guard), List.of(create(k, "v", false)))))
         .isEqualTo(new HolderGone());
-  }
-
-  @Test
-  void aMismatchNamesTheFirstCellThatIsNotAsExpectedAndNothingIsWritten() throws Exception {
-    StoreConnection backend = connect();
-    String there = key();
-    String empty = key();
-    long version = version(Eventually.answer(backend.write(List.of(create(there, "v", false)))));
-    assertThat(
-            Eventually.answer(
-                backend.write(List.of(create(empty, "new", false), create(there, "again", false)))))
-        .isEqualTo(new Mismatch(1, Optional.of(new Versioned("v".getBytes(UTF_8), version))));
-    assertThat(Eventually.answer(backend.get(empty))).isEmpty();
-  }
-
-  @Test
-  void aCellKeepsTheLifeThatItWasCreatedWith() throws Exception {
-    StoreSession session = session();
-    String bound = key();
-    String free = key();
-    Eventually.answer(
-        session.write(
-            Optional.empty(), List.of(create(bound, "1", true), create(free, "1", false))));
-    StoreConnection other = connect();
-    Eventually.answer(other.write(List.of(put(bound, Expected.value("1".getBytes(UTF_8)), "2"))));
-    Eventually.answer(
-        session.write(
-            Optional.empty(),
-            List.of(
-                new Mutation(
-                    free,
-                    Expected.value("1".getBytes(UTF_8)),
-                    Optional.of("2".getBytes(UTF_8)),
-                    true))));
-    Eventually.answer(session.close());
-    assertThat(Eventually.answer(other.get(bound))).isEmpty();
-    assertThat(Eventually.answer(other.get(free))).map(Versioned::text).contains("2");
   }
 
   @Test

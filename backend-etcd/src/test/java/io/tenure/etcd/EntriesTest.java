@@ -143,18 +143,6 @@ class EntriesTest extends StoreTest {
   }
 
   @Test
-  void aWithdrawalFindsTheEntryThatWasMade() throws Exception {
-    StoreSession session = session();
-    QueueName queue = queue();
-    EntrySpec spec = entry();
-    Eventually.answer(session.enqueue(queue, spec));
-    Eventually.answer(session.enqueue(queue, entry()));
-    assertThat(Eventually.answer(session.withdraw(queue, spec.id()))).isTrue();
-    assertThat(Eventually.answer(session.withdraw(queue, spec.id()))).isFalse();
-    assertThat(keys(queue)).hasSize(1);
-  }
-
-  @Test
   void theWithdrawalOfAnEntryWithAnUnansweredEnqueueBehindItIsFinalToo() throws Exception {
     TcpProxy proxy = proxy();
     StoreConnection backend =

@@ -52,21 +52,6 @@ class CellsTest extends StoreTest {
   }
 
   @Test
-  void aCellThatWasNeverWrittenIsEmpty() throws Exception {
-    assertThat(Eventually.answer(backend.get(KEY))).isEmpty();
-  }
-
-  @Test
-  void creatingNeedsAnEmptyCellAndReturnsTheVersion() throws Exception {
-    long version = write(put(KEY, Expected.absent(), "one"));
-
-    assertThat(read(KEY)).isEqualTo(new Versioned(bytes("one"), version));
-    Mismatch again = mismatch(put(KEY, Expected.absent(), "two"));
-    assertThat(again.index()).isZero();
-    assertThat(again.current()).contains(new Versioned(bytes("one"), version));
-  }
-
-  @Test
   void creatingIsOneWrite() throws Exception {
     write(put("ns/cell/first", Expected.absent(), "makes the parents"));
     long zxid = server.zxid();
@@ -102,13 +87,6 @@ class CellsTest extends StoreTest {
   }
 
   @Test
-  void expectingSomethingOfAnEmptyCellShowsThatItIsEmpty() throws Exception {
-    assertThat(mismatch(put(KEY, Expected.version(1), "x")).current()).isEmpty();
-    assertThat(mismatch(put(KEY, Expected.value(bytes("")), "x")).current()).isEmpty();
-    assertThat(mismatch(delete(KEY, Expected.version(1))).current()).isEmpty();
-  }
-
-  @Test
   void deletingLeavesNothing() throws Exception {
     long one = write(put(KEY, Expected.absent(), "one"));
 
@@ -117,17 +95,6 @@ class CellsTest extends StoreTest {
 
     assertThat(Eventually.answer(backend.get(KEY))).isEmpty();
     assertThat(server.children("/tenure/ns/cell")).isEmpty();
-  }
-
-  @Test
-  void versionsDoNotReturnWhenACellIsMadeAgain() throws Exception {
-    long one = write(put(KEY, Expected.absent(), "same"));
-    write(delete(KEY, Expected.version(one)));
-    long two = write(put(KEY, Expected.absent(), "same"));
-
-    assertThat(two).isGreaterThan(one);
-    assertThat(mismatch(put(KEY, Expected.version(one), "x")).current())
-        .contains(new Versioned(bytes("same"), two));
   }
 
   @Test
@@ -311,38 +278,6 @@ class CellsTest extends StoreTest {
 
     assertThat(Eventually.answer(backend.get(KEY))).isEmpty();
     assertThat(server.children("/tenure/ns/cell")).isEmpty();
-  }
-
-  @Test
-  void aCellKeepsTheLifeThatItWasCreatedWith() throws Exception {
-    StoreSession session = session();
-    write(put("ns/lasting", Expected.absent(), "one"));
-    Eventually.answer(
-        session.write(
-            Optional.empty(),
-            List.of(
-                putEphemeral("ns/lasting", Expected.value(bytes("one")), "two"),
-                putEphemeral("ns/bound", Expected.absent(), "one"))));
-    write(put("ns/bound", Expected.value(bytes("one")), "two"));
-
-    Eventually.answer(session.close());
-
-    assertThat(read("ns/lasting").text()).isEqualTo("two");
-    assertThat(Eventually.answer(backend.get("ns/bound"))).isEmpty();
-  }
-
-  @Test
-  void anEphemeralCellThatWasDeletedAndMadeAgainByAnotherIsNotDroppedWithTheSession()
-      throws Exception {
-    StoreSession session = session();
-    Eventually.answer(
-        session.write(Optional.empty(), List.of(putEphemeral(KEY, Expected.absent(), "bound"))));
-    write(delete(KEY, Expected.value(bytes("bound"))));
-    write(put(KEY, Expected.absent(), "another's"));
-
-    Eventually.answer(session.close());
-
-    assertThat(read(KEY).text()).isEqualTo("another's");
   }
 
   @Test

@@ -221,11 +221,6 @@ class EntriesTest extends StoreTest {
   }
 
   @Test
-  void withdrawingFromAQueueThatDoesNotExistFindsNothing() throws Exception {
-    assertThat(Eventually.answer(session().withdraw(QUEUE, entry("").id()))).isFalse();
-  }
-
-  @Test
   void removingTouchesOneEntryOnlyAndOnlyOnce() throws Exception {
     StoreSession session = session();
     Entry one = enqueue(session, "one").self();
@@ -235,22 +230,6 @@ class EntriesTest extends StoreTest {
     assertThat(Eventually.answer(session.remove(one))).isFalse();
 
     assertThat(server.exists(two.locator())).isTrue();
-  }
-
-  @Test
-  void updatingReplacesThePayloadAndNothingElse() throws Exception {
-    StoreSession session = session();
-    Entry self = enqueue(session, "before").self();
-
-    Eventually.answer(session.update(self, bytes("after")));
-
-    Entry seen = Eventually.answer(connect().read(QUEUE, Detail.PAYLOADS)).entries().get(0);
-    assertThat(seen.payload().orElseThrow()).isEqualTo(bytes("after"));
-    assertThat(seen.order()).isEqualTo(self.order());
-    assertThat(seen.revision()).isEqualTo(self.revision());
-    Eventually.answer(session.remove(self));
-    assertThat(StoreAnswers.outcome(session.update(self, bytes("late"))))
-        .isEqualTo(Outcome.NOT_DONE);
   }
 
   @Test
@@ -267,14 +246,6 @@ class EntriesTest extends StoreTest {
     assertThat(me.ahead()).isEmpty();
     QueueView view = Eventually.answer(connect().read(QUEUE, Detail.PAYLOADS));
     assertThat(ids(view.entries())).containsExactly(me.self().id());
-  }
-
-  @Test
-  void aQueueThatDoesNotExistReadsAsEmpty() throws Exception {
-    StoreConnection backend = connect();
-
-    assertThat(Eventually.answer(backend.read(QUEUE, Detail.NAMES)).entries()).isEmpty();
-    assertThat(Eventually.answer(backend.read(QUEUE, Detail.PAYLOADS)).entries()).isEmpty();
   }
 
   @Test

@@ -184,6 +184,8 @@ abstract class StoreContract extends SpiGroup {
     assertThat(updated.id()).isEqualTo(own.id());
     assertThat(updated.revision()).isEqualTo(own.revision());
     assertThat(text(updated.payload().orElseThrow())).isEqualTo("new");
+    assertThat(answer(session.remove(own))).isTrue();
+    assertThat(entries(queue)).hasSize(1);
   }
 
   @Test

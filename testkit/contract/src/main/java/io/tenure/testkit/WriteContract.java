@@ -43,6 +43,22 @@ abstract class WriteContract extends SpiGroup {
     return new Mutation(key(name), Expected.version(version), Optional.empty(), false);
   }
 
+  private Mutation deleteIfAbsent(String name) {
+    return new Mutation(key(name), Expected.absent(), Optional.empty(), false);
+  }
+
+  private static Expected value(String text) {
+    return Expected.value(text(text).orElseThrow());
+  }
+
+  private WriteOutcome write(Mutation write) {
+    return answer(probe.write(List.of(write)));
+  }
+
+  private long written(Mutation write) {
+    return applied(write(write)).get(0).orElseThrow();
+  }
+
   private Versioned cell(String name) {
     return answer(probe.get(key(name))).orElseThrow();
   }
@@ -108,6 +124,64 @@ abstract class WriteContract extends SpiGroup {
     assertThat(isEmpty("a")).isTrue();
     assertThat(cell("b")).isEqualTo(before);
     applied(answer(probe.write(List.of(delete("b", before.version())))));
+  }
+
+  @Test
+  void aCellThatDiffersIsReturnedUnchanged() {
+    long version = written(put("a", Expected.absent(), "1"));
+    WriteOutcome differs = new WriteOutcome.Mismatch(0, Optional.of(cell("a")));
+
+    assertThat(write(put("a", Expected.absent(), "2"))).isEqualTo(differs);
+    assertThat(write(put("a", value("0"), "2"))).isEqualTo(differs);
+    assertThat(write(deleteIfAbsent("a"))).isEqualTo(differs);
+    // Some stores give the version 0 a meaning of their own.
+    for (long other : List.of(version - 1, version + 1, 0L, -1L)) {
+      assertThat(write(put("a", Expected.version(other), "2"))).isEqualTo(differs);
+      assertThat(write(delete("a", other))).isEqualTo(differs);
+    }
+
+    applied(write(delete("a", version)));
+  }
+
+  @Test
+  void anEmptyCellMatchesNoVersionAndNoValue() {
+    WriteOutcome empty = new WriteOutcome.Mismatch(0, Optional.empty());
+
+    assertThat(write(put("a", value(""), "1"))).isEqualTo(empty);
+    for (long version : List.of(0L, -1L, 7L, Long.MAX_VALUE)) {
+      assertThat(write(put("a", Expected.version(version), "1"))).isEqualTo(empty);
+      assertThat(write(delete("a", version))).isEqualTo(empty);
+    }
+    assertThat(applied(write(deleteIfAbsent("a")))).containsExactly(OptionalLong.empty());
+    assertThat(isEmpty("a")).isTrue();
+  }
+
+  @Test
+  void everyWriteMakesAGreaterVersionEvenOfAnEmptyValueOrAfterADeletion() {
+    long first = written(put("a", Expected.absent(), ""));
+    long second = written(put("a", value(""), ""));
+    applied(write(delete("a", second)));
+    long third = written(put("a", Expected.absent(), ""));
+
+    assertThat(List.of(first, second, third)).isSorted().doesNotHaveDuplicates();
+    assertThat(write(put("a", Expected.version(first), "1")))
+        .isEqualTo(new WriteOutcome.Mismatch(0, Optional.of(new Versioned(new byte[0], third))));
+    applied(write(delete("a", third)));
+  }
+
+  @Test
+  void theWriteThatCreatesACellDecidesWhetherItIsEphemeral() {
+    StoreSession session = session();
+    written(put("brief", Expected.version(createEphemeral(session, "brief")), "2"));
+    written(put("lasting", Expected.absent(), "1"));
+    Mutation swap = new Mutation(key("lasting"), value("1"), text("2"), true);
+    applied(answer(session.write(Optional.empty(), List.of(swap))));
+
+    answer(session.close());
+
+    eventually(() -> assertThat(isEmpty("brief")).isTrue());
+    assertThat(cell("lasting").text()).isEqualTo("2");
+    applied(write(delete("lasting", cell("lasting").version())));
   }
 
   @Test

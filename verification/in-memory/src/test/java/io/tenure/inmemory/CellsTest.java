@@ -5,7 +5,6 @@ import static io.tenure.spi.StoreException.Outcome.SESSION_GONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Expected;
-import io.tenure.Versioned;
 import io.tenure.spi.Entry;
 import io.tenure.spi.Mutation;
 import io.tenure.spi.StoreConnection;
@@ -16,7 +15,6 @@ import io.tenure.spi.WriteOutcome.HolderGone;
 import io.tenure.spi.WriteOutcome.Mismatch;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -24,51 +22,6 @@ import org.junit.jupiter.api.Test;
 class CellsTest extends Fixture {
   private final StoreConnection client = client("a");
   private final StoreSession session = now(client.openSession());
-
-  @Test
-  void anAbsentCellIsCreatedOnce() {
-    long version = written(put("k", Expected.absent(), "1"));
-
-    assertThat(now(client.get("k"))).hasValue(new Versioned(bytes("1"), version));
-    assertThat(write(put("k", Expected.absent(), "2")))
-        .isEqualTo(new Mismatch(0, Optional.of(new Versioned(bytes("1"), version))));
-  }
-
-  @Test
-  void aValueIsSwappedForTheExpectedOneOnly() {
-    long first = written(put("k", Expected.absent(), "1"));
-
-    assertThat(write(put("k", Expected.value(bytes("0")), "2")))
-        .isEqualTo(new Mismatch(0, Optional.of(new Versioned(bytes("1"), first))));
-    assertThat(written(put("k", Expected.value(bytes("1")), "2"))).isGreaterThan(first);
-  }
-
-  @Test
-  void expectingAValueOrAVersionOfAnEmptyCellSaysThatItIsEmpty() {
-    assertThat(write(put("k", Expected.value(bytes("1")), "2")))
-        .isEqualTo(new Mismatch(0, Optional.empty()));
-    assertThat(write(delete("k", Expected.version(7))))
-        .isEqualTo(new Mismatch(0, Optional.empty()));
-  }
-
-  @Test
-  void aVersionDetectsAValueThatWasChangedAndChangedBack() {
-    long first = written(put("k", Expected.absent(), "1"));
-    written(put("k", Expected.version(first), "2"));
-    written(put("k", Expected.value(bytes("2")), "1"));
-
-    assertThat(write(put("k", Expected.version(first), "3"))).isInstanceOf(Mismatch.class);
-  }
-
-  @Test
-  void aVersionNeverComesBackAlsoAfterTheCellWasDeleted() {
-    long first = written(put("k", Expected.absent(), "1"));
-    assertThat(write(delete("k", Expected.version(first))))
-        .isEqualTo(new Applied(List.of(OptionalLong.empty())));
-    assertThat(now(client.get("k"))).isEmpty();
-
-    assertThat(written(put("k", Expected.absent(), "1"))).isGreaterThan(first);
-  }
 
   @Test
   void severalCellsAreWrittenTogetherInOneQuorumWriteOrNotAtAll() {
@@ -89,14 +42,6 @@ class CellsTest extends Fixture {
         .isInstanceOf(Applied.class);
     assertThat(store.cells()).containsOnlyKeys("x", "y");
     assertThat(store.revision()).isEqualTo(before + 2);
-  }
-
-  @Test
-  void aGuardedWriteIsAppliedWhileTheGuardExists() {
-    Entry guard = enqueue(session).self();
-
-    assertThat(now(session.write(Optional.of(guard), List.of(put("k", Expected.absent(), "1")))))
-        .isInstanceOf(Applied.class);
   }
 
   @Test
@@ -133,20 +78,6 @@ class CellsTest extends Fixture {
 
     assertThat(store.cells()).isEmpty();
     assertThat(written(put("k", Expected.absent(), "2"))).isPositive();
-  }
-
-  @Test
-  void theWriteThatCreatesACellDecidesWhetherItIsEphemeral() {
-    now(session.write(Optional.empty(), List.of(putEphemeral("k", Expected.absent(), "1"))));
-    written(put("k", Expected.value(bytes("1")), "2"));
-    written(put("p", Expected.absent(), "1"));
-    now(
-        session.write(
-            Optional.empty(), List.of(putEphemeral("p", Expected.value(bytes("1")), "2"))));
-
-    store.expireSession(session.id());
-
-    assertThat(store.cells()).containsOnlyKeys("p");
   }
 
   @Test

@@ -22,17 +22,6 @@ class QueueTest extends Fixture {
   private final StoreSession b = session("b");
 
   @Test
-  void anEnqueueReturnsTheEntriesAheadInOrder() {
-    Entry first = enqueue(a).self();
-    Entry second = enqueue(b).self();
-    Enqueued third = now(a.enqueue(QUEUE, new EntrySpec("c".repeat(32), "r", bytes("me"))));
-
-    assertThat(third.ahead()).extracting(Entry::id).containsExactly(first.id(), second.id());
-    assertThat(third.ahead()).isSortedAccordingTo((x, y) -> Long.compare(x.order(), y.order()));
-    assertThat(third.self().kind()).isEqualTo("r");
-  }
-
-  @Test
   void theRevisionOfAnEntryGrowsAlsoWhenTheQueueWasEmptyInBetween() {
     Entry first = enqueue(a).self();
     now(a.remove(first));
@@ -119,16 +108,6 @@ class QueueTest extends Fixture {
   }
 
   @Test
-  void withdrawFindsAnEntryByItsIdAlone() {
-    EntrySpec spec = entry("");
-    now(a.enqueue(QUEUE, spec));
-
-    assertThat(now(a.withdraw(QUEUE, spec.id()))).isTrue();
-    assertThat(now(a.withdraw(QUEUE, spec.id()))).isFalse();
-    assertThat(store.queues()).isEmpty();
-  }
-
-  @Test
   void anEnqueueThatArrivesAfterItsWithdrawalIsRefused() {
     EntrySpec spec = entry("");
 
@@ -136,19 +115,6 @@ class QueueTest extends Fixture {
 
     assertThat(failureOf(a.enqueue(QUEUE, spec))).isEqualTo(REFUSED);
     assertThat(store.entries(QUEUE)).isEmpty();
-  }
-
-  @Test
-  void updateReplacesThePayloadAndKeepsPlaceAndRevision() {
-    Entry own = enqueue(a).self();
-    enqueue(b);
-
-    now(a.update(own, bytes("new")));
-
-    Entry updated = store.entries(QUEUE).get(0);
-    assertThat(updated.id()).isEqualTo(own.id());
-    assertThat(updated.revision()).isEqualTo(own.revision());
-    assertThat(updated.payload()).hasValue(bytes("new"));
   }
 
   @Test

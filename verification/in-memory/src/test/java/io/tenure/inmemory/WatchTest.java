@@ -65,14 +65,6 @@ class WatchTest extends Fixture {
   }
 
   @Test
-  void anEntryThatIsGoneAlreadyHasDeparted() {
-    Entry first = enqueue(a).self();
-    now(a.remove(first));
-
-    now(WatchedEntry.of(b, first, first.order()).deleted());
-  }
-
-  @Test
   void anUpdateIsNoDeparture() {
     Entry first = enqueue(a).self();
     WatchedEntry wait = WatchedEntry.of(b, first, 0);
