@@ -96,7 +96,15 @@ enum Program {
       "calls timed out",
       "futures cancelled",
       "threads interrupted",
-      "calls that gave up in an outage");
+      "calls that gave up in an outage"),
+  JOB_CHECK(
+      1,
+      JobCheckProgram::new,
+      "checks that throw",
+      "runs that end while their check fails",
+      "handovers of reports",
+      "handovers of invoices",
+      "runs repeated after a loss");
 
   private static final int FEWEST = 200;
   private static final Duration SHORT = Duration.ofSeconds(20);
