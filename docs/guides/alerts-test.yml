@@ -109,6 +109,8 @@ tests:
         values: 0+1x9
       - series: 'tenure_problems_total{event="TaskStuck",job="billing"}'
         values: 0+1x9
+      - series: 'tenure_problems_total{event="CallbackFailed",job="billing"}'
+        values: 0+1x9
     alert_rule_test:
       - eval_time: 5m
         alertname: TenureDown
@@ -128,6 +130,9 @@ tests:
           - exp_labels: {job: billing, event: TaskStuck, severity: warning}
             exp_annotations:
               summary: A task has reported TaskStuck.
+          - exp_labels: {job: billing, event: CallbackFailed, severity: warning}
+            exp_annotations:
+              summary: A task has reported CallbackFailed.
   - name: one lost lease raises no alert, but a second one does
     interval: 17s
     input_series:
