@@ -19,8 +19,8 @@ package io.tenure;
  * later calls, so <b>return from {@code elected}</b>, and use {@link SingletonTask} for work that
  * lasts as long as the term. {@link Health#problems()} lists a listener whose {@code elected} has
  * thrown, or has not begun one TTL after the election, or after the drain time if that is longer.
- * Its replica keeps leading, so resign if the component fails to start. Exceptions are logged and
- * reported as events, and do not end the term.
+ * Exceptions are logged and reported as events, but do not end the term, so resign if your
+ * component fails to start.
  *
  * <p>A latch that is closed drops the calls that have not begun by the end of {@link
  * LeaderLatch#close()}. If {@code elected} is still running then, or at the end of the client's

@@ -26,6 +26,7 @@ public final class Events {
   private final List<Listener<CoordinationEvent>> listeners = new CopyOnWriteArrayList<>();
   private final List<Listener<JobEvent>> jobListeners = new CopyOnWriteArrayList<>();
   private final List<Listener<CrashEvent>> crashListeners = new CopyOnWriteArrayList<>();
+  private final List<Listener<String>> keptOutListeners = new CopyOnWriteArrayList<>();
   private final EventLog eventLog;
 
   /**
@@ -62,9 +63,7 @@ public final class Events {
    * dropped events.
    */
   public Subscription addForJobs(Consumer<JobEvent> user) {
-    Listener<JobEvent> listener = new Listener<>(user, jobListeners, (slow, dropped) -> {});
-    jobListeners.add(listener);
-    return listener;
+    return addTo(jobListeners, user);
   }
 
   /**
@@ -72,9 +71,22 @@ public final class Events {
    * dropped events.
    */
   public Subscription addForCrashes(Consumer<CrashEvent> user) {
-    Listener<CrashEvent> listener = new Listener<>(user, crashListeners, (slow, dropped) -> {});
-    crashListeners.add(listener);
+    return addTo(crashListeners, user);
+  }
+
+  /** Adds a listener for the names of jobs that start outside their elections. */
+  public Subscription addForKeptOut(Consumer<String> integration) {
+    return addTo(keptOutListeners, integration);
+  }
+
+  private <E> Subscription addTo(List<Listener<E>> group, Consumer<E> user) {
+    Listener<E> listener = new Listener<>(user, group, (slow, dropped) -> {});
+    group.add(listener);
     return listener;
+  }
+
+  public void emitKeptOut(String job) {
+    keptOutListeners.forEach(listener -> listener.tell(job));
   }
 
   public void emit(CrashEvent event) {

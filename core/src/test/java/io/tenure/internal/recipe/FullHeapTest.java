@@ -110,6 +110,7 @@ class FullHeapTest {
         .singleElement()
         .asString()
         .contains("OutOfMemoryError", "restart");
+    assertThat(client.isImpaired()).isTrue();
   }
 
   @Test

@@ -12,6 +12,7 @@ import io.tenure.CoordinationEvent.Kind;
 import io.tenure.JobEvent;
 import io.tenure.LossReason;
 import io.tenure.Subscription;
+import io.tenure.internal.queue.InternalClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -85,7 +86,8 @@ public final class TenureMetrics {
    * <p>The gauges show the current state of the client that was last bound with these tags, so a
    * new client replaces its predecessor.
    *
-   * @param client the client
+   * @param client the client itself. With a wrapper of your own, {@code tenure.impaired} is NaN,
+   *     and a job has no {@code tenure.leading} until it has joined its election
    * @param registry the registry that receives the metrics
    * @param tags alternating keys and values of additional tags, which are needed if the registry
    *     has the metrics of several clients
@@ -114,8 +116,13 @@ public final class TenureMetrics {
               metrics.count(event);
               gauges.update(client, event);
             });
+    Subscription keptOut =
+        client instanceof InternalClient own
+            ? own.onKeptOut(job -> gauges.addKeptOut(client, job))
+            : () -> {};
     gauges.addAll();
     return () -> {
+      keptOut.close();
       counting.close();
       countingJobs.close();
     };

@@ -26,18 +26,20 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Feeds {@code docs/guides/alerts.yml} with what real clients export before and after a change of
- * leader. The stage {@code alerts} provides {@code promtool}, and runs this class by name.
+ * Feeds {@code docs/guides/alerts.yml} with what real clients export before and after a change,
+ * such as a new leader. The stage {@code alerts} provides {@code promtool}, and runs this class by
+ * name.
  */
 @NeedsSystem(programs = "promtool")
 final class AlertScenarios {
-  /** The clock of promtool starts in 1970, and the leader changes in its tenth minute. */
+  /** The clock of promtool starts in 1970, and the change comes in its tenth minute. */
   private static final Instant CHANGE = Instant.ofEpochSecond(600);
 
   private static final Schedule DAILY = Schedule.fixedDelay(Duration.ofDays(1));
@@ -46,6 +48,7 @@ final class AlertScenarios {
   private final List<CoordinationClient> clients = new ArrayList<>();
   private final CountDownLatch started = new CountDownLatch(1);
   private final CountDownLatch mayFinish = new CountDownLatch(1);
+  private volatile Map<String, Schedule> table = Map.of("acme", DAILY);
 
   @TempDir Path folder;
 
@@ -97,6 +100,27 @@ final class AlertScenarios {
     assertAlerts(before, scrape(next, start("last", hasKeys)), "");
   }
 
+  @Test
+  void anEmptyListOfKeysRaisesAnAlertUntilItHasAKey() throws Exception {
+    mayFinish.countDown();
+    Replica replica = start("only", true);
+    replica.awaitGauge("tenure.job.last.success");
+    Map<String, String> before = scrapeAfterReload(replica, Map.of(), 1);
+
+    Map<String, String> after = scrapeAfterReload(replica, Map.of("none", Schedule.never()), 0);
+
+    assertAlerts(before, after, "{labels: '{alertname=\"TenureImpaired\"}', value: 1}");
+  }
+
+  private Map<String, String> scrapeAfterReload(
+      Replica replica, Map<String, Schedule> keys, double impaired) throws InterruptedException {
+    table = keys;
+    replica.client().jobs().reload("mail");
+    Gauge gauge = replica.registry().get("tenure.impaired").gauge();
+    eventually(() -> assertThat(gauge.value()).isEqualTo(impaired));
+    return scrape(replica);
+  }
+
   private Replica start(String name, boolean hasKeys) {
     CoordinationClient client =
         CoordinationClient.builder(backend)
@@ -108,7 +132,7 @@ final class AlertScenarios {
     TenureMetrics.bind(client, replica.registry(), "job", "shop", "instance", name);
     JobBuilder job = client.jobs().named("mail").attempts(1).drainWithin(Duration.ofSeconds(2));
     if (hasKeys) {
-      job.scheduleEach(() -> Map.of("acme", DAILY), (lease, key, due) -> work());
+      job.scheduleEach(() -> table, (lease, key, due) -> work());
     } else {
       job.schedule(DAILY, (lease, due) -> work());
     }

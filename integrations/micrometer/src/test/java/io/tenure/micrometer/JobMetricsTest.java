@@ -10,6 +10,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.Schedule;
 import io.tenure.SingletonTask;
 import io.tenure.inmemory.InMemoryBackend;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -99,6 +100,36 @@ class JobMetricsTest {
     eventually(() -> assertThat(leader.health().problems()).hasSize(2));
 
     assertThat(gauge(first, "tenure.impaired")).isZero();
+  }
+
+  @Test
+  void aJobHasItsGaugeBeforeItsCheckHasAnsweredButAnUnfitLatchHasNone() {
+    leader.leaderLatch("latch").fitness(() -> 0).start();
+    eventually(
+        () ->
+            assertThat(first.get("tenure.problems").tag("event", "Unfit").counter().count())
+                .isOne());
+    leader.jobs().runOnlyWhile(new CompletableFuture<Boolean>()::get);
+
+    leader.jobs().named("mail").schedule(Schedule.every(Duration.ofDays(1)), (lease, due) -> {});
+
+    eventually(() -> assertThat(gauge(first, "tenure.leading")).isZero());
+    assertThat(first.get("tenure.leading").gauges())
+        .map(it -> it.getId().getTag("election"))
+        .containsExactly("mail");
+  }
+
+  @Test
+  void aWrapperOfAClientDoesNotLookHealthy() {
+    Object wrapper =
+        Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {CoordinationClient.class},
+            (proxy, method, arguments) -> method.invoke(leader, arguments));
+
+    TenureMetrics.bind((CoordinationClient) wrapper, first);
+
+    assertThat(gauge(first, "tenure.impaired")).isNaN();
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.SingletonTask;
+import io.tenure.internal.queue.InternalClient;
 import io.tenure.testkit.Eventually;
 import java.io.IOException;
 import java.time.Duration;
@@ -65,6 +66,7 @@ final class TroubledTasksTest {
     }
 
     awaitProblem(owner, "shard 'orders/2/1'", "ignores its interrupt");
+    assertThat(((InternalClient) owner).isImpaired()).isTrue();
     Eventually.throughout(Duration.ofMillis(300), () -> assertThat(starts).containsExactly(1, 1));
 
     mayReturn.release(2);

@@ -36,6 +36,9 @@
  * <i>dropped</i>. {@code Dropped.Reason} lists all cases in which that happens, and {@code
  * RunReporter.dropped} tells the listeners and the log.
  *
+ * <p>While a {@link JobCheck} of the application fails, the {@link JobGate} keeps the replica out
+ * of step 1, and a leader resigns instead of starting an attempt.
+ *
  * <h2>The packages</h2>
  *
  * <p>Each package uses only those below it, and has its own overview.

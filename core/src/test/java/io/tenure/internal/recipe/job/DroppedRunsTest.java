@@ -32,6 +32,7 @@ class DroppedRunsTest extends KeysFixture {
     reload();
     passUntil(at(65));
     assertThat(problems(one)).singleElement().asString().contains("returns no keys");
+    assertThat(isImpaired(one)).isTrue();
 
     hourly("a");
     reload();

@@ -13,6 +13,7 @@ import io.tenure.Schedule;
 import io.tenure.SingletonTask;
 import io.tenure.Versioned;
 import io.tenure.internal.execution.Names;
+import io.tenure.internal.queue.InternalClient;
 import io.tenure.spi.ClientLog;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -173,6 +174,11 @@ abstract class JobFixture {
   List<String> problems(CoordinationClient client) {
     turns.settle();
     return client.health().problems();
+  }
+
+  boolean isImpaired(CoordinationClient client) {
+    turns.settle();
+    return ((InternalClient) client).isImpaired();
   }
 
   <E> List<E> events(Class<E> kind) {

@@ -157,6 +157,7 @@ class KeyChangesTest extends KeysFixture {
         };
     passUntil(at(1));
     assertThat(problems(one)).anyMatch(it -> it.contains("the table is locked"));
+    assertThat(isImpaired(one)).isTrue();
 
     function =
         () -> {

@@ -37,6 +37,7 @@ class SilentFunctionTest extends KeysFixture {
     assertThat(status().leader().map(Candidate::id)).contains("sound");
     assertThat(details().problem()).isEmpty();
     assertThat(problems(broken)).singleElement().asString().contains("has not returned");
+    assertThat(isImpaired(broken)).isTrue();
     passUntil(at(61));
     assertThat(runs).contains("a@60");
     assertThat(problems(broken)).isEmpty();

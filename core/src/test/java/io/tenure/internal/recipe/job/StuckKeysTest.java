@@ -74,6 +74,7 @@ class StuckKeysTest extends KeysFixture {
             new JobEvent.KeyStuck(JOB, "a", NOON, token),
             new JobEvent.KeyStuck(JOB, "b", NOON, token));
     assertThat(problems(one)).singleElement().asString().contains("are stuck (a, b)");
+    assertThat(isImpaired(one)).isTrue();
     assertThat(details().keys()).contains(new JobDetails.Keys(3, 0, 2, List.of("a", "b")));
     assertThat(key("a").status().lastRun().flatMap(JobRun::error))
         .contains(TimeoutException.class.getName());

@@ -22,6 +22,9 @@ final class Turns implements Scheduler, ThreadFactory, Executor {
   final ManualTime time = new ManualTime();
   Runnable onNewThread = () -> {};
 
+  /** Stands in for the threads that Tenure creates for users' code from now on. */
+  Executor ownThreads = Runnable::run;
+
   /** What the clients draw from now on. */
   double random = time.random();
 
@@ -148,7 +151,7 @@ final class Turns implements Scheduler, ThreadFactory, Executor {
 
   @Override
   public Executor userCode(Executor thread) {
-    return Runnable::run;
+    return ownThreads;
   }
 
   @Override

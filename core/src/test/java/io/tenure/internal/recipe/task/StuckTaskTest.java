@@ -88,6 +88,7 @@ class StuckTaskTest {
         .asString()
         .startsWith("task 'e': the work of token")
         .endsWith("ignores its interrupt, so this process cannot lead");
+    assertThat(client.isImpaired()).isTrue();
   }
 
   @Test
