@@ -55,8 +55,8 @@ final class CellWrite {
   /**
    * The state of a cell as it was read before the write.
    *
-   * @param keys the cell's current key and its {@linkplain Keys old key}, under which Tenure's
-   *     first version stores it. Empty if that version uses the same key
+   * @param keys the cell's current key and its {@linkplain Keys old key}, under which a build
+   *     before 0.1.0 stores it. Empty if that build uses the same key
    */
   private record Found(Optional<Versioned> content, Optional<StoredCell> keys) {
     boolean isInOldKey() {

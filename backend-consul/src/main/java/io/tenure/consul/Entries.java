@@ -121,7 +121,7 @@ final class Entries {
 
   /**
    * Returns whether the entry's copy, if it has a copy, was created at the same index as the entry.
-   * The copy is a second key for clients of Tenure's first version (see {@link Keys}), and with a
+   * The copy is a second key for clients of a build before 0.1.0 (see {@link Keys}), and with a
    * different index those clients would see a different order. The indexes differ if an agent that
    * refuses the copy's key created the entry alone, and a retry through another agent added the
    * copy later.
@@ -142,8 +142,8 @@ final class Entries {
 
   /**
    * Sends a request, and tells it whether to include the {@linkplain Keys copies} of the entries,
-   * which are second keys for clients of Tenure's first version. Copies are included if that
-   * version stores one of the queues under a different key, and the agent accepts such keys.
+   * which are second keys for clients of a build before 0.1.0. Copies are included if that build
+   * stores one of the queues under a different key, and the agent accepts such keys.
    */
   private <T> CompletableFuture<T> withCopies(
       Collection<QueueName> changed, Function<Boolean, CompletableFuture<T>> request) {

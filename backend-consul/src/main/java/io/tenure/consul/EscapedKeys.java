@@ -35,7 +35,7 @@ final class EscapedKeys {
 
   /**
    * The agents that have refused a transaction because it contained an {@linkplain Keys old key}, a
-   * key in the form that Tenure's first version uses.
+   * key in the form that a build before 0.1.0 uses.
    */
   private final Set<URI> refusingOldKeys = ConcurrentHashMap.newKeySet();
 
@@ -123,8 +123,8 @@ final class EscapedKeys {
   }
 
   /**
-   * Sends a request that includes {@linkplain Keys old keys}, the keys in the form that Tenure's
-   * first version uses. If the agent refuses such keys, the request is sent without them.
+   * Sends a request that includes {@linkplain Keys old keys}, the keys in the form that a build
+   * before 0.1.0 uses. If the agent refuses such keys, the request is sent without them.
    *
    * @param request sends the request. Its argument says whether to include old keys
    */
@@ -143,8 +143,8 @@ final class EscapedKeys {
 
   /**
    * Returns whether a request failed because the agent refused an {@linkplain Keys old key}, a key
-   * in the form that Tenure's first version uses. If so, it records the agent, so that later
-   * requests to that agent leave out such keys.
+   * in the form that a build before 0.1.0 uses. If so, it records the agent, so that later requests
+   * to that agent leave out such keys.
    */
   boolean recordIfRefused(Throwable error) {
     Optional<URI> refused = KeyRefusedException.address(error);

@@ -24,7 +24,7 @@ record Pair(
 
   /**
    * The value of {@code flags} that marks a key as the copy of an entry. A copy is a second key
-   * that shows the entry to clients of Tenure's first version; see {@link Keys}.
+   * that shows the entry to clients of a build before 0.1.0; see {@link Keys}.
    */
   static final long COPY = 1;
 

@@ -35,7 +35,7 @@ final class QueueWatch implements Follower, Subscription {
   }
 
   /**
-   * Returns the range to watch. If clients of Tenure's first version store the queue under a
+   * Returns the range to watch. If clients of a build before 0.1.0 store the queue under a
    * different prefix, the range is widened to cover their entries too.
    */
   @Override

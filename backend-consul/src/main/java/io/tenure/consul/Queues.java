@@ -43,8 +43,8 @@ final class Queues {
     if (old.isEmpty()) {
       return agent.read(what, range);
     }
-    // The queue has keys under two prefixes: the current prefix and the prefix that Tenure's first
-    // version uses. They are read with two concurrent requests, not atomically. That is safe,
+    // The queue has keys under two prefixes: the current prefix and the prefix that a build
+    // before 0.1.0 uses. They are read with two concurrent requests, not atomically. That is safe,
     // because entries join a queue only at its end: any entry that was ahead of a known entry is
     // either in one of the two answers or has left the queue.
     return agent

@@ -95,9 +95,9 @@ final class ExpiryQueries {
 
   /**
    * Closes this client's session and deletes its rows. After a restore of the database, the same
-   * session id may belong to another client that runs Tenure's first version. The statement
-   * therefore marks the session as ended only if the column {@code history} begins with {@link
-   * History#PREFIX}, which the first version never writes.
+   * session id may belong to another client that runs a build before 0.1.0. The statement therefore
+   * marks the session as ended only if the column {@code history} begins with {@link
+   * History#PREFIX}, which that build never writes.
    */
   private static final Sql CLOSE =
       Sql.transaction(

@@ -14,13 +14,13 @@ import java.util.Map;
  * and moves to the next history only if it can {@linkplain RecentWrites prove} that it has lost
  * nothing.
  *
- * <p>The first version of this backend keeps a different kind of history in {@code tenure_server}.
- * This version never updates that row, so the two versions do not end each other's sessions.
+ * <p>A build before 0.1.0 keeps a different kind of history in {@code tenure_server}. This version
+ * never updates that row, so the two versions do not end each other's sessions.
  */
 final class History {
   /**
    * The prefix of every value that this version of Tenure writes into the column {@code history} of
-   * a session's row. Tenure's first version wrote values without this prefix.
+   * a session's row. A build before 0.1.0 wrote values without this prefix.
    */
   static final String PREFIX = "started ";
 
@@ -40,8 +40,8 @@ final class History {
    * <p>The sequence continues from the number of microseconds since 1970, which grows faster than
    * revisions do and fits into 54 bits until the year 2540. The statement is normally skipped if a
    * session already exists in the current history, because the sequence was advanced for that
-   * session. The row lock excludes other clients that set the sequence, including clients of
-   * Tenure's first version. If the clock is behind the sequence, the sequence advances by 1,000
+   * session. The row lock excludes other clients that set the sequence, including clients of a
+   * build before 0.1.0. If the clock is behind the sequence, the sequence advances by 1,000
    * instead, so that it stays ahead of concurrent calls of {@code nextval}.
    */
   static final String ADVANCE =

@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What the first version has stored in PostgreSQL opens whole. */
+/** What a build before 0.1.0 has stored in PostgreSQL opens whole. */
 @NeedsStore("postgresql")
 class StoredDataTest extends StoredDataContract {
   private static final Pattern ENTRY =

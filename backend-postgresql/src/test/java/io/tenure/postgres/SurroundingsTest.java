@@ -26,7 +26,7 @@ class SurroundingsTest extends WithDatabase {
   private static final String ALL_TABLES =
       "tenure_server, tenure_session, tenure_entry, tenure_withdrawn, tenure_cell";
 
-  /** Creates the tables as the first version did, and a role that may use but not alter them. */
+  /** Creates the tables as a build before 0.1.0 did, and a role that may use but not alter them. */
   private String ordinaryRole() {
     String role = "user_of_" + database.text("SELECT current_database()::text");
     database.execute(

@@ -147,7 +147,7 @@ class SynchronousStandbyTest {
       database.execute("CREATE TABLE witness (id int)");
       patient.unaware(PostgresBackend.connect(server.url())).lock("x").acquire();
       requireStandby(database, witness);
-      // These are the locks of require() in the first version.
+      // These are the locks of require() in a build before 0.1.0.
       CompletableFuture<Void> commit =
           CompletableFuture.runAsync(
               () -> holder.execute("SELECT FROM tenure_entry FOR KEY SHARE"));

@@ -25,7 +25,7 @@ import org.apache.zookeeper.server.DataNode;
 import org.apache.zookeeper.server.EphemeralType;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the first version has stored in ZooKeeper opens whole. */
+/** What a build before 0.1.0 has stored in ZooKeeper opens whole. */
 @NeedsStore("zookeeper")
 class StoredDataTest extends StoredDataContract {
   private static final String ROOT = "/tenure";

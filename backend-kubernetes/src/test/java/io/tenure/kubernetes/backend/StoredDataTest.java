@@ -16,7 +16,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 
 /**
- * The entries and cells of the first version open whole; {@link StoredLeasesTest} has their form.
+ * The entries and cells of a build before 0.1.0 open whole; {@link StoredLeasesTest} has their
+ * form.
  */
 @NeedsStore("kubernetes")
 @Tag("full")
