@@ -29,6 +29,7 @@ abstract class StoreContract extends SpiGroup {
   @Test
   void anUnusedQueueReadsAsEmpty() {
     assertThat(entries(queue)).isEmpty();
+    assertThat(payloads(queue)).isEmpty();
   }
 
   @Test
@@ -57,6 +58,7 @@ abstract class StoreContract extends SpiGroup {
     Enqueued second = enqueue(other);
     Enqueued third = enqueue(one);
 
+    assertThat(third.self().kind()).isEqualTo("w");
     assertThat(first.ahead()).isEmpty();
     assertThat(second.ahead()).extracting(Entry::id).containsExactly(first.self().id());
     assertThat(third.ahead())
@@ -182,6 +184,7 @@ abstract class StoreContract extends SpiGroup {
 
     Entry updated = payloads(queue).get(0);
     assertThat(updated.id()).isEqualTo(own.id());
+    assertThat(updated.order()).isEqualTo(own.order());
     assertThat(updated.revision()).isEqualTo(own.revision());
     assertThat(text(updated.payload().orElseThrow())).isEqualTo("new");
     assertThat(answer(session.remove(own))).isTrue();
@@ -194,6 +197,7 @@ abstract class StoreContract extends SpiGroup {
     Entry own = enqueue(session).self();
     answer(session.remove(own));
     assertFailed(session.update(own, new byte[1]), Outcome.NOT_DONE);
+    assertThat(entries(queue)).isEmpty();
   }
 
   @Test

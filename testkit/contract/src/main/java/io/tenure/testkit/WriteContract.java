@@ -160,19 +160,25 @@ abstract class WriteContract extends SpiGroup {
   void everyWriteMakesAGreaterVersionEvenOfAnEmptyValueOrAfterADeletion() {
     long first = written(put("a", Expected.absent(), ""));
     long second = written(put("a", value(""), ""));
-    applied(write(delete("a", second)));
-    long third = written(put("a", Expected.absent(), ""));
-
-    assertThat(List.of(first, second, third)).isSorted().doesNotHaveDuplicates();
+    long third = written(put("a", Expected.version(second), ""));
+    assertThat(cell("a")).isEqualTo(new Versioned(new byte[0], third));
     assertThat(write(put("a", Expected.version(first), "1")))
-        .isEqualTo(new WriteOutcome.Mismatch(0, Optional.of(new Versioned(new byte[0], third))));
-    applied(write(delete("a", third)));
+        .isEqualTo(new WriteOutcome.Mismatch(0, Optional.of(cell("a"))));
+    applied(write(new Mutation(key("a"), value(""), Optional.empty(), false)));
+    long fourth = written(put("a", Expected.absent(), ""));
+
+    assertThat(List.of(first, second, third, fourth)).isSorted().doesNotHaveDuplicates();
+    assertThat(write(put("a", Expected.version(first), "1")))
+        .isEqualTo(new WriteOutcome.Mismatch(0, Optional.of(new Versioned(new byte[0], fourth))));
+    applied(write(delete("a", fourth)));
   }
 
   @Test
   void theWriteThatCreatesACellDecidesWhetherItIsEphemeral() {
     StoreSession session = session();
     written(put("brief", Expected.version(createEphemeral(session, "brief")), "2"));
+    Mutation ofAnother = new Mutation(key("brief"), value("2"), text("3"), true);
+    applied(answer(session().write(Optional.empty(), List.of(ofAnother))));
     written(put("lasting", Expected.absent(), "1"));
     Mutation swap = new Mutation(key("lasting"), value("1"), text("2"), true);
     applied(answer(session.write(Optional.empty(), List.of(swap))));
