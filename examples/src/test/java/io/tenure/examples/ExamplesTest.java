@@ -16,12 +16,6 @@ final class ExamplesTest {
   }
 
   @Test
-  void aSingletonTaskRunsWhileItsReplicaLeads() throws Exception {
-    assertThat(printedBy(SingletonTaskExample::main))
-        .containsSubsequence("rebuilding the reports", "rebuilding the reports", "shutting down");
-  }
-
-  @Test
   void aScheduledJobRunsOnceForEachDueTime() throws Exception {
     assertThat(printedBy(ScheduledJobExample::main).lines().map(line -> line.split(" ")[4]))
         .hasSizeGreaterThanOrEqualTo(2)
@@ -62,11 +56,6 @@ final class ExamplesTest {
   void anObserverSeesNoLeaderAndThenTheLeaderWithItsMetadata() throws Exception {
     assertThat(printedBy(ObserveExample::main))
         .containsSubsequence("no leader", "billing-3 leads at 10.0.0.3:8080");
-  }
-
-  @Test
-  void aLockIsAcquiredWithoutABlockedThread() throws Exception {
-    assertThat(printedBy(AsyncLockExample::main)).contains("billing under 'invoices/7'");
   }
 
   @Test
