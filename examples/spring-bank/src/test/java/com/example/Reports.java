@@ -15,7 +15,7 @@ class Reports {
     this.jdbc = jdbc;
   }
 
-  @LeaderScheduled(name = "reports", every = "5s", fenced = true)
+  @LeaderScheduled(name = "reports", every = "5s", timeLimit = "1m", fenced = true)
   public void write(Lease lease, Instant due) {
     // A run can start again after a failover, so it replaces its own row.
     jdbc.update("DELETE FROM report WHERE due = ?", Timestamp.from(due));

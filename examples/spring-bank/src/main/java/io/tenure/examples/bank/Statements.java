@@ -15,7 +15,12 @@ class Statements {
     this.totals = totals;
   }
 
-  @LeaderScheduled(name = "statements", cron = "${statements.cron}", zone = "UTC", fenced = true)
+  @LeaderScheduled(
+      name = "statements",
+      cron = "${statements.cron}",
+      zone = "UTC",
+      timeLimit = "10m",
+      fenced = true)
   public void recordTotal(Lease lease, Instant due) {
     // The due time is the key, so a repeated run replaces its row.
     totals.save(new DailyTotal(due, accounts.total()));

@@ -22,6 +22,7 @@ public class Invoices {
       schedules = "tenants",
       zone = "Europe/Berlin",
       parallel = 4,
+      timeLimit = "10m",
       fenced = true)
   public void bill(String tenant, Instant due) {
     // After a failover, the same run may start again, so the invoice may already exist.
