@@ -1,6 +1,7 @@
 package io.tenure.testkit.server;
 
 import io.tenure.internal.testkit.Poll;
+import io.tenure.internal.testkit.Relay;
 import io.tenure.spi.PemFiles;
 import io.tenure.spi.StoreAccess;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.tenure.testkit.server;
+package io.tenure.internal.testkit;
 
 import io.tenure.spi.DaemonThread;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Forwards connections from a port on the loopback interface. Its threads are daemons. */
-final class Relay implements AutoCloseable {
+public final class Relay implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Relay.class);
 
   private final ServerSocket listener = new ServerSocket();
@@ -21,7 +21,8 @@ final class Relay implements AutoCloseable {
   private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
 
   /** Opens the connection to which a client's bytes go. */
-  interface Destination {
+  public interface Destination {
+    /** Connects. After a failure, the relay closes the client's connection. */
     Socket connect() throws IOException;
   }
 
@@ -30,14 +31,15 @@ final class Relay implements AutoCloseable {
   }
 
   /** Begins to listen. Port 0 chooses a free port. */
-  Relay(int port, Destination destination) throws IOException {
+  public Relay(int port, Destination destination) throws IOException {
     this.destination = destination;
     listener.setReuseAddress(true);
     listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
     inBackground(this::accept);
   }
 
-  int port() {
+  /** Returns the port on which the relay listens. */
+  public int port() {
     return listener.getLocalPort();
   }
 
