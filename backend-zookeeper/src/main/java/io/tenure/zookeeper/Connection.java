@@ -54,6 +54,8 @@ final class Connection {
   private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
   private final AtomicBoolean checking = new AtomicBoolean();
   private final AtomicInteger interruptions = new AtomicInteger();
+  private final CompletableFuture<Boolean> turnedAway = new CompletableFuture<>();
+  private volatile Optional<Admission> admission = Optional.empty();
   private volatile boolean chrootSeen;
 
   /**
@@ -68,11 +70,45 @@ final class Connection {
     this.timeouts = new RequestTimeouts(timeout);
   }
 
+  /**
+   * Completes when the servers have closed this connection at once, and the client has never been
+   * connected. A client that has been connected may have leases to save, so it just keeps trying.
+   */
+  CompletableFuture<?> turnedAway() {
+    return turnedAway;
+  }
+
+  /** Lets the connection start only when the servers have room. Call it before any request. */
+  void requireAdmission() {
+    admission = Optional.of(new Admission(this::probe, Admission.AFTER_RECONNECTS));
+  }
+
+  private CompletableFuture<Optional<StoreException>> probe() {
+    return frameworks.source().connectString().thenCompose(ServerCheck::of);
+  }
+
   /** Returns the handle as soon as it is connected. The future fails after the request timeout. */
   CompletableFuture<Handle> handle() {
     if (closing.get()) {
       return CompletableFuture.failedFuture(Frameworks.closedException());
     }
+    return admission.map(it -> admitted(it).thenCompose(room -> start())).orElseGet(this::start);
+  }
+
+  private CompletableFuture<?> admitted(Admission by) {
+    // The framework starts even if the request has timed out, because the room may not last.
+    return timeouts
+        .limit(by.granted().thenRun(frameworks::get).copy())
+        .exceptionally(
+            error -> {
+              throw ErrorMapper.explain(
+                  ErrorMapper.Request.SESSIONLESS_READ,
+                  "see whether ZooKeeper, which has closed a new connection at once, has room now",
+                  error);
+            });
+  }
+
+  private CompletableFuture<Handle> start() {
     return timeouts
         .limit(frameworks.get().copy())
         .exceptionally(
@@ -105,20 +141,23 @@ final class Connection {
         .thenApply(
             stat -> {
               if (stat.isEmpty()) {
-                throw new StoreException(
-                    Outcome.REFUSED,
-                    chroot().contains(",")
-                        ? "the chroot "
-                            + chroot()
-                            + " does not exist: write the chroot only once, after the last server,"
-                            + " as in zk-1,zk-2/apps"
-                        : "the chroot of the connect string does not exist: create the node "
-                            + chroot()
-                            + " in ZooKeeper, or correct the connect string");
+                throw new StoreException(Outcome.REFUSED, missingChroot());
               }
               chrootSeen = true;
               return connected;
             });
+  }
+
+  /** ZooKeeper's client takes everything after the first slash for the chroot, even servers. */
+  private String missingChroot() {
+    return chroot().contains(",")
+        ? "the chroot "
+            + chroot()
+            + " does not exist: write the chroot only once, after the last server, as in"
+            + " zk-1,zk-2/apps"
+        : "the chroot of the connect string does not exist: create the node "
+            + chroot()
+            + " in ZooKeeper, or correct the connect string";
   }
 
   /**
@@ -223,10 +262,17 @@ final class Connection {
           .thenAccept(
               found -> {
                 checking.set(false);
-                found.ifPresent(
-                    reason -> waiting.forEach(waiter -> waiter.completeExceptionally(reason)));
+                found.ifPresent(this::failWaiters);
               });
     }
+  }
+
+  private void failWaiters(StoreException reason) {
+    // This comes first, so that a request that is repeated at once finds the next connection.
+    if (reason instanceof ServerCheck.TurnedAway && !contact.hasConnected()) {
+      turnedAway.complete(true);
+    }
+    waiting.forEach(waiter -> waiter.completeExceptionally(reason));
   }
 
   /** Returns the handle if there is a connection. Another framework may be chosen at any time. */
@@ -310,6 +356,7 @@ final class Connection {
     if (closing.getAndSet(true)) {
       return closed;
     }
+    admission.ifPresent(Admission::close);
     StoreException reason = Frameworks.closedException();
     waiting.forEach(waiter -> waiter.completeExceptionally(reason));
     // The sessions are reported as ended before the connection is closed, so that no session is

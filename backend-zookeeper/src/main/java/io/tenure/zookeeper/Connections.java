@@ -1,6 +1,5 @@
 package io.tenure.zookeeper;
 
-import io.tenure.internal.concurrent.Stages;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.HashMap;
@@ -36,13 +35,6 @@ final class Connections implements AutoCloseable {
   private Connection newest;
   private boolean newestHadSession;
 
-  /** Whether a request of this client was ever answered. */
-  private boolean everAnswered;
-
-  /** The servers that have closed this client's first connection at once, or null. */
-  private @Nullable String turnedAwayBy;
-
-  private CompletableFuture<?> admission = CompletableFuture.completedFuture(true);
   private boolean closed;
 
   /** Creates the first connection, which connects on demand. */
@@ -55,7 +47,22 @@ final class Connections implements AutoCloseable {
   private Connection add() {
     Connection added = factory.get();
     open.add(added);
+    added.turnedAway().thenRun(() -> awaitRoomInsteadOf(added));
     return added;
+  }
+
+  /**
+   * Replaces a connection that a server has turned away, because its ZooKeeper client would keep
+   * trying; see {@link Admission}.
+   */
+  private void awaitRoomInsteadOf(Connection turnedAway) {
+    synchronized (this) {
+      if (newest == turnedAway && !closed) {
+        replaceNewest();
+        newest.requireAdmission();
+      }
+    }
+    closeUnneeded();
   }
 
   synchronized Connection newest() {
@@ -85,39 +92,13 @@ final class Connections implements AutoCloseable {
 
   private <T> CompletableFuture<T> on(
       Connection connection, Function<Connection, CompletableFuture<T>> send) {
-    return admission()
-        .thenCompose(admitted -> send.apply(connection))
-        .whenComplete((answer, error) -> answered(connection, error));
+    return Futures.attempt(() -> send.apply(connection))
+        .whenComplete((answer, error) -> answered(connection));
   }
 
-  /**
-   * Keeps a client that has never been connected, and was turned away, from connecting until the
-   * servers have room to spare. A server rejects connections when it has too many from one address.
-   * A new client that simply kept trying could take the place of another client that has to
-   * reconnect in order to keep its leases.
-   */
-  private synchronized CompletableFuture<?> admission() {
-    if (turnedAwayBy == null || everAnswered) {
-      return CompletableFuture.completedFuture(true);
-    }
-    if (admission.isDone()) {
-      admission = ServerCheck.awaitRoom(turnedAwayBy);
-    }
-    return admission;
-  }
-
-  private void answered(Connection connection, @Nullable Throwable error) {
+  private void answered(Connection connection) {
     synchronized (this) {
-      everAnswered |= error == null;
       requests.computeIfPresent(connection, (on, count) -> count == 1 ? null : count - 1);
-      if (error != null
-          && Stages.unwrap(error) instanceof ServerCheck.TurnedAway turnedAway
-          && !everAnswered) {
-        turnedAwayBy = turnedAway.connectString;
-        if (newest == connection && !closed) {
-          replaceNewest();
-        }
-      }
     }
     closeUnneeded();
   }

@@ -1,9 +1,5 @@
 package io.tenure.zookeeper;
 
-import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
-import javax.security.auth.login.AppConfigurationEntry;
-import javax.security.auth.login.Configuration;
 import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
@@ -28,16 +24,10 @@ final class LongAnswers extends ZKClientConfig {
   /** The bytes that are reserved for the listing's header and for concurrently created entries. */
   private static final int RESERVED_BYTES = 4 * 1024;
 
-  private static final String DIGEST_LOGIN = "zookeeper.server.auth.DigestLoginModule";
-
   private final ZKClientConfig given;
 
-  /** Whether the server of the current connection attempt has an IP address. */
-  private final BooleanSupplier isResolved;
-
-  LongAnswers(ZKClientConfig given, BooleanSupplier isResolved) {
+  LongAnswers(ZKClientConfig given) {
     this.given = given;
-    this.isResolved = isResolved;
   }
 
   /**
@@ -65,27 +55,6 @@ final class LongAnswers extends ZKClientConfig {
 
   @Override
   public String getProperty(String key, String defaultValue) {
-    // Before each connection attempt, ZooKeeper's client makes a reverse DNS lookup for the
-    // server's Kerberos principal, even if it has no login. A slow lookup uses up the attempt.
-    // For an unknown name, that step ends the attempt with a warning instead of a later error.
-    boolean isUseless =
-        key.equals(ZK_SASL_CLIENT_CANONICALIZE_HOSTNAME)
-            && isResolved.getAsBoolean()
-            && !mayUseKerberos();
-    return given.getProperty(key, isUseless ? "false" : defaultValue);
-  }
-
-  /** Returns whether JAAS has a login for ZooKeeper's client other than a digest password. */
-  private boolean mayUseKerberos() {
-    String section = given.getProperty(LOGIN_CONTEXT_NAME_KEY, LOGIN_CONTEXT_NAME_KEY_DEFAULT);
-    try {
-      AppConfigurationEntry[] logins =
-          Configuration.getConfiguration().getAppConfigurationEntry(section);
-      return logins != null
-          && !Stream.of(logins).allMatch(it -> it.getLoginModuleName().endsWith(DIGEST_LOGIN));
-    } catch (SecurityException e) {
-      // The JAAS file cannot be read, so the client has no login. ZooKeeper's client logs that.
-      return false;
-    }
+    return given.getProperty(key, defaultValue);
   }
 }

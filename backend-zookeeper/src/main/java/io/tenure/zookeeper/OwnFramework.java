@@ -100,10 +100,24 @@ final class OwnFramework {
     return newest.filter(client -> client.servers().hasSeveral()).isPresent();
   }
 
-  private CuratorFramework build() {
+  /**
+   * Returns the servers that a framework would get now, without blocking the caller. They change if
+   * they come from the application's framework.
+   */
+  CompletableFuture<String> connectString() {
+    return CompletableFuture.supplyAsync(
+        () -> configured().getEnsembleProvider().getConnectionString(),
+        task -> DaemonThread.of("tenure-zookeeper-check", task).start());
+  }
+
+  private CuratorFrameworkFactory.Builder configured() {
     CuratorFrameworkFactory.Builder builder = CuratorFrameworkFactory.builder();
     settings.accept(builder);
-    return builder
+    return builder;
+  }
+
+  private CuratorFramework build() {
+    return configured()
         // Ensemble tracking is off, because the servers' own configuration may contain addresses
         // that clients cannot reach.
         .ensembleTracker(false)
@@ -275,7 +289,8 @@ final class OwnFramework {
               canBeReadOnly,
               servers,
               new LongAnswers(
-                  requireNonNullElseGet(config, ZKClientConfig::new), servers::isResolved));
+                  new NoReverseLookup(
+                      requireNonNullElseGet(config, ZKClientConfig::new), servers::isResolved)));
       credentials.authenticate(client);
       Client made = new Client(client, connectString, servers);
       newest = Optional.of(made);

@@ -42,9 +42,6 @@ final class ServerCheck {
    */
   private static final int LISTEN_MILLIS = 300;
 
-  /** ZooKeeper's client pauses for up to a second before each attempt to reconnect. */
-  private static final int RECONNECT_MILLIS = 2_000;
-
   /** The start of each answer to the command srvr, which servers allow by default. */
   private static final Pattern STATUS =
       Pattern.compile("Zookeeper version|This ZooKeeper|srvr is not");
@@ -61,11 +58,8 @@ final class ServerCheck {
   static final class TurnedAway extends StoreException {
     private static final long serialVersionUID = 1L;
 
-    final String connectString;
-
-    TurnedAway(String message, String connectString) {
+    TurnedAway(String message) {
       super(Outcome.NOT_DONE, message);
-      this.connectString = connectString;
     }
   }
 
@@ -89,28 +83,7 @@ final class ServerCheck {
   static CompletableFuture<Optional<StoreException>> of(String connectString) {
     List<InetSocketAddress> servers = new ConnectStringParser(connectString).getServerAddresses();
     return Futures.all(servers.stream().map(ServerCheck::checkTwice).toList())
-        .thenApply(results -> reason(results, connectString));
-  }
-
-  /**
-   * Completes if a server accepts a connection now, and again after the clients that reconnect have
-   * had time to take their places. Otherwise it fails with the reason.
-   */
-  static CompletableFuture<Void> awaitRoom(String connectString) {
-    return requireOpen(connectString)
-        .thenComposeAsync(
-            open -> requireOpen(connectString),
-            CompletableFuture.delayedExecutor(RECONNECT_MILLIS, MILLISECONDS, Runnable::run));
-  }
-
-  private static CompletableFuture<Void> requireOpen(String connectString) {
-    return of(connectString)
-        .thenAccept(
-            reason -> {
-              if (reason.isPresent()) {
-                throw reason.get();
-              }
-            });
+        .thenApply(ServerCheck::reason);
   }
 
   /**
@@ -208,7 +181,7 @@ final class ServerCheck {
     }
   }
 
-  private static Optional<StoreException> reason(List<Result> results, String connectString) {
+  private static Optional<StoreException> reason(List<Result> results) {
     if (results.stream().anyMatch(result -> result.finding() == Finding.OPEN)) {
       return Optional.empty();
     }
@@ -225,8 +198,7 @@ final class ServerCheck {
                     + closed
                     + ". It does so when this address already has as many connections as"
                     + " maxClientCnxns allows, 60 by default. A proxy that cannot reach a server"
-                    + " behaves the same way",
-                connectString));
+                    + " behaves the same way"));
   }
 
   private static String servers(List<Result> results, Finding finding) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.BackendUnavailableException;
 import io.tenure.CoordinationClient;
+import io.tenure.LeaderLatch;
 import io.tenure.Lease;
 import java.nio.file.Path;
 import java.util.List;
@@ -56,9 +57,12 @@ class ConnectionLimitTest extends StoreTest {
         .isInstanceOf(BackendUnavailableException.class)
         .hasMessageContainingAll("maxClientCnxns", server.connectString());
 
+    CompletableFuture<Lease> waiting = late.lock("a").acquireAsync();
+    LeaderLatch latch = late.leaderLatch("e").start();
+
     clients.get(0).close();
-    // A latch, which goes on until the server has noticed the end of that connection.
-    assertThat(late.leaderLatch("e").start().await(LONG_TIMEOUT)).isPresent();
+    assertThat(latch.await(LONG_TIMEOUT)).isPresent();
+    assertThat(waiting).succeedsWithin(LONG_TIMEOUT);
   }
 
   @Test
@@ -66,7 +70,6 @@ class ConnectionLimitTest extends StoreTest {
     CoordinationClient late = client();
     assertThatThrownBy(() -> late.lock("a").tryAcquire())
         .isInstanceOf(BackendUnavailableException.class);
-    CompletableFuture<Lease> waiting = late.lock("a").acquireAsync();
 
     server.dropConnections();
 
@@ -74,6 +77,5 @@ class ConnectionLimitTest extends StoreTest {
       assertThat(client.lock("another").tryAcquire(LONG_TIMEOUT)).get().satisfies(Lease::close);
     }
     assertThat(leases).allMatch(Lease::isHeld);
-    assertThat(waiting).isNotDone();
   }
 }

@@ -213,6 +213,19 @@ class SettingsTest extends StoreTest {
   }
 
   @Test
+  void aChrootAfterEachServerGetsTheAdviceToWriteItOnce() throws Exception {
+    curator().create().forPath("/apps");
+    String one = server.connectString() + "/apps";
+
+    StoreException failure = StoreAnswers.failure(connect(one + "," + one).openSession());
+
+    assertThat(failure.outcome()).isEqualTo(Outcome.REFUSED);
+    assertThat(failure)
+        .hasMessageContaining("only once, after the last server")
+        .hasMessageNotContaining("create the node");
+  }
+
+  @Test
   void theRootOfTheStoreCanBeTheRoot() throws Exception {
     ZooKeeperBackend.Builder builder = ZooKeeperBackend.builder(server.connectString()).root("/");
 

@@ -88,6 +88,10 @@ abstract class StoreTest {
 
   /** The connections of a client, for tests that need its ZooKeeper handle. */
   final Connections connections(String connectString) {
+    return connections(connectString, LONG_TIMEOUT);
+  }
+
+  final Connections connections(String connectString, Duration requestTimeout) {
     Credentials none = new Credentials(List.of());
     return new Connections(
         none,
@@ -99,7 +103,7 @@ abstract class StoreTest {
                     LONG_TIMEOUT,
                     LONG_TIMEOUT,
                     this::clock),
-                LONG_TIMEOUT,
+                requestTimeout,
                 new FirstContact(TlsNames.PARAMETERS)));
   }
 

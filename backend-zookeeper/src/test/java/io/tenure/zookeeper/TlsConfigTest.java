@@ -93,8 +93,7 @@ class TlsConfigTest {
       throws Exception {
     ZKClientConfig config =
         new LongAnswers(
-            TlsConfig.of(new Access(Optional.of(SelfSigned.in(directory).authority()))),
-            () -> true);
+            TlsConfig.of(new Access(Optional.of(SelfSigned.in(directory).authority()))));
     Path first = location(config);
     assertThat(location(config)).isEqualTo(first);
 

@@ -1,0 +1,86 @@
+package io.tenure.zookeeper;
+
+import static io.tenure.internal.testkit.StoreAnswers.failure;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.spi.StoreException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+class AdmissionTest {
+  private final StoreException full = new ServerCheck.TurnedAway("full");
+  private final List<CompletableFuture<Optional<StoreException>>> probes = new ArrayList<>();
+  private final Queue<Runnable> later = new ArrayDeque<>();
+  private final Admission admission = new Admission(this::probe, later::add);
+
+  private CompletableFuture<Optional<StoreException>> probe() {
+    probes.add(new CompletableFuture<>());
+    return probes.get(probes.size() - 1);
+  }
+
+  private void findRoom() {
+    probes.get(probes.size() - 1).complete(Optional.empty());
+  }
+
+  @Test
+  void allCallersShareTwoProbesWithAPauseBetweenThem() {
+    CompletableFuture<?> first = admission.granted();
+    findRoom();
+    CompletableFuture<?> second = admission.granted();
+    assertThat(probes).hasSize(1);
+
+    later.remove().run();
+    assertThat(first).isNotDone();
+    findRoom();
+
+    assertThat(first).isCompleted();
+    assertThat(second).isCompleted();
+    assertThat(admission.granted()).isCompleted();
+    assertThat(probes).hasSize(2);
+  }
+
+  @Test
+  void aFullServerIsReportedWithoutThePause() {
+    CompletableFuture<?> granted = admission.granted();
+
+    probes.get(0).complete(Optional.of(full));
+
+    assertThat(granted).isDone();
+    assertThat(failure(granted)).isSameAs(full);
+  }
+
+  @Test
+  void ifAHolderHasTakenItsPlaceAgainTheNextCallNeedsTwoNewProbes() {
+    CompletableFuture<?> granted = admission.granted();
+    findRoom();
+    later.remove().run();
+    probes.get(1).complete(Optional.of(full));
+    assertThat(failure(granted)).isSameAs(full);
+
+    CompletableFuture<?> again = admission.granted();
+    findRoom();
+    assertThat(again).isNotDone();
+    later.remove().run();
+    findRoom();
+
+    assertThat(again).isCompleted();
+  }
+
+  @Test
+  void closingEndsTheWaitAndTheProbes() {
+    CompletableFuture<?> granted = admission.granted();
+    findRoom();
+
+    admission.close();
+
+    assertThat(granted).isCompletedExceptionally();
+    assertThat(admission.granted()).isCompletedExceptionally();
+    later.remove().run();
+    assertThat(probes).hasSize(1);
+  }
+}
