@@ -45,7 +45,8 @@ final class ErrorMapper {
   /**
    * Returns whether another agent may be able to serve the request. Status 429 means that this
    * agent has reached a limit. A 5xx status usually means that the agent has no leader, or that a
-   * proxy cannot reach the agent. But healthy agents also refuse some requests with status 500.
+   * proxy cannot reach the agent, as does a foreign 404. But healthy agents also refuse some
+   * requests with status 500.
    */
   static boolean isAgentsFault(Reply reply) {
     return reply.status() == 429
@@ -79,11 +80,7 @@ final class ErrorMapper {
     return !reply.isOk() && reply.body().contains("invalid key name");
   }
 
-  /**
-   * Returns advice to append to the error message for a reply, or an empty string. For status 404,
-   * the advice is that the address is not Consul's, because Consul itself answers 404 only for
-   * missing keys and sessions.
-   */
+  /** Returns advice to append to the error message for a reply, or an empty string. */
   static String hint(Reply reply) {
     if (needsServerAgent(reply)) {
       return ": with datacenter(...), use the address of a server, not of a client agent";
@@ -103,7 +100,7 @@ final class ErrorMapper {
       return ": the ACL token is missing, or lacks a rule that Tenure's manual lists for Consul."
           + " Give the token as in consul://:token@host, or to the CLI in TENURE_TOKEN";
     }
-    return reply.status() == 404
+    return isForeign404(reply)
         ? ": this is not Consul's HTTP API, or a proxy has no route to it"
         : "";
   }
@@ -135,8 +132,8 @@ final class ErrorMapper {
       return Outcome.REFUSED;
     }
     // These errors mean that the request was not applied: a server without a leader has not
-    // forwarded it, and a server that has reached a limit has not accepted it. Any other 5xx or 408
-    // status may come from a proxy, so a write may have been applied.
+    // forwarded it, and a server that has reached a limit has not accepted it. Any other 5xx, a 408
+    // or a foreign 404 may come from a proxy, so a write may have been applied.
     if (reply.body().contains("No cluster leader")
         || reply.body().contains("rate limit exceeded")
         || status == 429) {

@@ -195,12 +195,16 @@ final class Transaction {
   }
 
   CompletableFuture<Result> send(Agent agent, String what) {
-    return agent.put(what, "/v1/txn", json(agent)).thenApply(reply -> result(what, reply));
+    return agent
+        .put(what, "/v1/txn", json(agent))
+        .thenApply(reply -> result(Request.WRITE, what, reply));
   }
 
   /** Sends a read-only transaction, which is linearizable like a writing transaction. */
   CompletableFuture<Result> read(Agent agent, String what) {
-    return agent.readTransaction(what, json(agent)).thenApply(reply -> result(what, reply));
+    return agent
+        .readTransaction(what, json(agent))
+        .thenApply(reply -> result(Request.READ, what, reply));
   }
 
   private String json(Agent agent) {
@@ -210,9 +214,9 @@ final class Transaction {
     return Json.write(operations.toArray(Wrapped[]::new));
   }
 
-  private static Result result(String what, Reply reply) {
+  private static Result result(Request kind, String what, Reply reply) {
     if (!reply.isOk() && reply.status() != 409) {
-      throw ErrorMapper.refused(Request.WRITE, what, reply);
+      throw ErrorMapper.refused(kind, what, reply);
     }
     Answer answer = Json.read(reply.body(), Answer.class);
     if (answer.errors() == null || answer.errors().length == 0) {
@@ -221,7 +225,7 @@ final class Transaction {
     }
     Failure first = answer.errors()[0];
     if (ErrorMapper.isDenied(first.what())) {
-      throw ErrorMapper.refused(Request.WRITE, what, reply);
+      throw ErrorMapper.refused(kind, what, reply);
     }
     if (first.isSessionGone()) {
       throw new StoreException(Outcome.SESSION_GONE, "cannot " + what + ": " + first);
