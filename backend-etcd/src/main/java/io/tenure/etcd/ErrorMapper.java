@@ -70,10 +70,14 @@ final class ErrorMapper {
     }
     Status status = Status.fromThrowable(cause);
     String message = "cannot " + what + ": " + reason(status);
-    return new StoreException(outcome(effect, status), message + advice(message), cause);
+    return new StoreException(outcome(effect, status), message + advice(status, message), cause);
   }
 
-  private static String advice(String message) {
+  private static String advice(Status status, String message) {
+    boolean isLogin = status.getCode() == Code.UNAUTHENTICATED && status.getCause() != null;
+    if (hasNoRoute(isLogin ? Status.fromThrowable(status.getCause()) : status)) {
+      return ". This is not etcd's API, or a proxy has no route to it";
+    }
     if (message.contains(NO_USER)) {
       return ". The server demands a login, as in etcd://user:password@host";
     }
@@ -107,7 +111,7 @@ final class ErrorMapper {
       return effect.lost;
     }
     return switch (status.getCode()) {
-      case NOT_FOUND -> says.contains("lease") ? Outcome.SESSION_GONE : Outcome.NOT_DONE;
+      case NOT_FOUND -> Outcome.SESSION_GONE; // Any other NOT_FOUND is a proxy's.
       case PERMISSION_DENIED, UNIMPLEMENTED, OUT_OF_RANGE -> Outcome.REFUSED;
       case INVALID_ARGUMENT -> isToken(says) ? Outcome.NOT_DONE : Outcome.REFUSED;
       case UNAUTHENTICATED -> unauthenticated(says, status.getCause());
@@ -121,14 +125,23 @@ final class ErrorMapper {
     };
   }
 
-  /**
-   * Recognizes a proxy's own answer. Envoy answers UNIMPLEMENTED without a text while it has no
-   * route, whereas a server names the service or method that it lacks.
-   */
+  /** Recognizes a proxy's own answer, which does not show whether etcd has got the request. */
   private static boolean isFromProxy(Status status) {
+    return description(status).startsWith(PROXY_ANSWER) || hasNoRoute(status);
+  }
+
+  /**
+   * Recognizes the answer of a proxy that has no route. nginx sends HTTP's 404. Envoy sends
+   * UNIMPLEMENTED without a text, whereas a server names the service or method that it lacks.
+   * Linkerd sends NOT_FOUND, which etcd answers to Tenure's requests only for a missing lease.
+   */
+  private static boolean hasNoRoute(Status status) {
     String says = description(status);
-    return says.startsWith(PROXY_ANSWER)
-        || (status.getCode() == Code.UNIMPLEMENTED && says.isEmpty());
+    return switch (status.getCode()) {
+      case UNIMPLEMENTED -> says.isEmpty() || says.startsWith(PROXY_ANSWER + " 404");
+      case NOT_FOUND -> !says.contains("lease not found");
+      default -> false;
+    };
   }
 
   /**

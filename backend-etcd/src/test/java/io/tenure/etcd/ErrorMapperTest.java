@@ -9,6 +9,7 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
@@ -94,6 +95,8 @@ class ErrorMapperTest {
     "UNKNOWN, HTTP status code 500, true",
     "PERMISSION_DENIED, HTTP status code 403, true",
     "PERMISSION_DENIED, etcdserver: permission denied, false",
+    "UNIMPLEMENTED, unknown service, false",
+    "NOT_FOUND, etcdserver: requested lease not found, false",
     "UNKNOWN, 'etcdserver: mvcc: required revision is a future revision', false",
     "RESOURCE_EXHAUSTED, etcdserver: too many requests, false"
   })
@@ -102,6 +105,27 @@ class ErrorMapperTest {
     assertThat(ErrorMapper.isMembersFault(status.asException())).isEqualTo(fault);
     Status withoutToken = Status.UNAUTHENTICATED.withCause(status.asException());
     assertThat(ErrorMapper.isMembersFault(withoutToken.asException())).isEqualTo(fault);
+  }
+
+  /** The answers of Envoy, nginx and Linkerd. A name in the text may contain "lease". */
+  @ParameterizedTest
+  @CsvSource({
+    "UNIMPLEMENTED,",
+    "UNIMPLEMENTED, HTTP status code 404 invalid content-type: text/html",
+    "NOT_FOUND, 'logical service my-release-etcd:2379: no route found for request'"
+  })
+  void aProxyWithoutARouteIsAnOutageOfOneMember(Code code, String says) {
+    Status answer = code.toStatus().withDescription(says);
+    Status login = Status.UNAUTHENTICATED.withCause(answer.asException());
+
+    assertThat(outcome(Effect.WRITE, answer)).isEqualTo(Outcome.UNKNOWN);
+    assertThat(outcome(Effect.WRITE, login)).as("it was never sent").isEqualTo(Outcome.NOT_DONE);
+    for (Status status : List.of(answer, login)) {
+      assertThat(outcome(Effect.READ, status)).isEqualTo(Outcome.NOT_DONE);
+      assertThat(ErrorMapper.isMembersFault(status.asException())).isTrue();
+      assertThat(ErrorMapper.explain(Effect.READ, "do it", status.asException()))
+          .hasMessageEndingWith("or a proxy has no route to it");
+    }
   }
 
   @Test
