@@ -44,6 +44,10 @@ final class ConsulFixture implements BackendFixture {
     this.client = client;
   }
 
+  StoreServer server() {
+    return server;
+  }
+
   /** The server's URL for other processes. */
   String url() {
     return server.url();

@@ -22,6 +22,10 @@ final class EtcdFixture implements BackendFixture {
   private final StoreServer server = Servers.etcd().unsafeNoFsync().start();
   private final Etcd etcd = Etcd.at(server);
 
+  StoreServer server() {
+    return server;
+  }
+
   /** The server's URL for other processes. */
   String url() {
     return server.url();

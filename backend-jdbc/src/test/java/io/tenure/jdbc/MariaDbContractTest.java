@@ -1,5 +1,7 @@
 package io.tenure.jdbc;
 
+import io.tenure.internal.testkit.StartingProxyContract;
+import io.tenure.spi.Backend;
 import io.tenure.testkit.BackendContract;
 import io.tenure.testkit.BackendFixture;
 import io.tenure.testkit.server.NeedsStore;
@@ -9,9 +11,22 @@ import org.junit.jupiter.api.Tag;
 @Tag("full")
 @NeedsStore("mariadb")
 @Tag("core-in-release")
-class MariaDbContractTest extends BackendContract {
+class MariaDbContractTest extends BackendContract implements StartingProxyContract {
+  private ServerFixture store;
+
   @Override
   protected BackendFixture newFixture() {
-    return ServerFixture.start(Servers.mariadb());
+    store = ServerFixture.start(Servers.mariadb());
+    return store;
+  }
+
+  @Override
+  public String serverAddress() {
+    return store.server().address();
+  }
+
+  @Override
+  public Backend backendAt(String address) {
+    return ServerFixture.connect(store.url().replace(serverAddress(), address));
   }
 }

@@ -23,6 +23,10 @@ final class ServerFixture extends DriverFixture {
     return JdbcBackend.builder(url).allowTwoHoldersAfterDataLoss().build();
   }
 
+  StoreServer server() {
+    return server;
+  }
+
   String url() {
     return server.url();
   }

@@ -18,6 +18,10 @@ final class MongoFixture extends DriverFixture {
     this.server = server;
   }
 
+  StoreServer server() {
+    return server;
+  }
+
   String address() {
     return server.url();
   }

@@ -57,6 +57,10 @@ class PostgresFixture implements BackendFixture {
     database.execute(Tables.sql() + COUNT_HEARTBEATS + ALLOW_FOREIGN);
   }
 
+  StoreServer server() {
+    return server;
+  }
+
   /** The server's URL for other processes. */
   String url() {
     return server.url().replace(server.address(), server.host() + ":" + clientsPort);

@@ -1,5 +1,7 @@
 package io.tenure.redis;
 
+import io.tenure.internal.testkit.StartingProxyContract;
+import io.tenure.spi.Backend;
 import io.tenure.testkit.BackendContract;
 import io.tenure.testkit.BackendFixture;
 import io.tenure.testkit.server.NeedsStore;
@@ -8,9 +10,22 @@ import org.junit.jupiter.api.Tag;
 @NeedsStore("redis")
 @Tag("full")
 @Tag("core-in-release")
-class RedisContractTest extends BackendContract {
+class RedisContractTest extends BackendContract implements StartingProxyContract {
+  private RedisFixture store;
+
   @Override
   protected BackendFixture newFixture() {
-    return new RedisFixture();
+    store = new RedisFixture();
+    return store;
+  }
+
+  @Override
+  public String serverAddress() {
+    return store.server().address();
+  }
+
+  @Override
+  public Backend backendAt(String address) {
+    return RedisBackend.connect(store.address().replace(serverAddress(), address));
   }
 }

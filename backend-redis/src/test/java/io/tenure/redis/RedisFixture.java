@@ -21,6 +21,10 @@ final class RedisFixture extends DriverFixture {
     return server.url() + "?allowTwoHoldersAfterDataLoss=true";
   }
 
+  StoreServer server() {
+    return server;
+  }
+
   String address() {
     return addressOf(server);
   }

@@ -1,5 +1,7 @@
 package io.tenure.zookeeper;
 
+import io.tenure.internal.testkit.StartingProxyContract;
+import io.tenure.spi.Backend;
 import io.tenure.testkit.BackendContract;
 import io.tenure.testkit.BackendFixture;
 import io.tenure.testkit.server.NeedsStore;
@@ -8,9 +10,22 @@ import org.junit.jupiter.api.Tag;
 /** The ZooKeeper backend passes the contract of every backend, on a real server. */
 @NeedsStore("zookeeper")
 @Tag("core-in-release")
-class ZooKeeperContractTest extends BackendContract {
+class ZooKeeperContractTest extends BackendContract implements StartingProxyContract {
+  private ZooKeeperFixture store;
+
   @Override
   protected BackendFixture newFixture() {
-    return new ZooKeeperFixture();
+    store = new ZooKeeperFixture();
+    return store;
+  }
+
+  @Override
+  public String serverAddress() {
+    return store.address();
+  }
+
+  @Override
+  public Backend backendAt(String address) {
+    return ZooKeeperFixture.backendAt(address);
   }
 }

@@ -1,15 +1,18 @@
 package io.tenure.kubernetes.backend;
 
+import io.tenure.internal.testkit.StartingProxyContract;
+import io.tenure.spi.Backend;
 import io.tenure.testkit.BackendContract;
 import io.tenure.testkit.BackendFixture;
 import io.tenure.testkit.server.NeedsStore;
+import java.net.URI;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 
 /** Kubernetes passes the contract of every backend. */
 @NeedsStore("kubernetes")
 @Tag("core-in-release")
-class KubernetesContractTest extends BackendContract {
+class KubernetesContractTest extends BackendContract implements StartingProxyContract {
   private KubernetesFixture store;
 
   @Override
@@ -22,5 +25,15 @@ class KubernetesContractTest extends BackendContract {
   @AfterEach
   void deleteCells() {
     store.deleteCells();
+  }
+
+  @Override
+  public String serverAddress() {
+    return "127.0.0.1:" + store.port();
+  }
+
+  @Override
+  public Backend backendAt(String address) {
+    return store.backendAt(URI.create("//" + address).getPort());
   }
 }

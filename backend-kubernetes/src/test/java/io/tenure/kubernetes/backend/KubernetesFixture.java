@@ -49,6 +49,14 @@ final class KubernetesFixture implements BackendFixture {
     return cluster;
   }
 
+  int port() {
+    return cluster.server().port();
+  }
+
+  Backend backendAt(int port) {
+    return cluster.builder(port).threads("kubernetes").build();
+  }
+
   @Override
   public String store() {
     return cluster.server().description();
@@ -68,7 +76,7 @@ final class KubernetesFixture implements BackendFixture {
   public Link newLink() {
     try {
       TcpProxy proxy = TcpProxy.to("127.0.0.1", cluster.server().port());
-      return Link.through(proxy, cluster.builder(proxy.port()).threads("kubernetes").build());
+      return Link.through(proxy, backendAt(proxy.port()));
     } catch (IOException e) {
       throw new UncheckedIOException("no cable can be opened", e);
     }
