@@ -1,11 +1,14 @@
 package io.tenure.internal.spring.job;
 
+import static io.tenure.internal.testkit.Logs.logOf;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.Jobs;
 import io.tenure.LeaderLatch;
 import io.tenure.Lease;
+import io.tenure.Schedule;
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.spi.Backend;
 import io.tenure.spring.LeaderOnly;
@@ -16,7 +19,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.Lifecycle;
@@ -37,6 +44,7 @@ class LeaderOnlyTest {
     final List<String> steps = new CopyOnWriteArrayList<>();
     volatile boolean fails;
     volatile boolean running;
+    volatile boolean wasSeenRunning;
     volatile Lease lease;
 
     @Override
@@ -56,7 +64,9 @@ class LeaderOnlyTest {
 
     @Override
     public boolean isRunning() {
-      return running;
+      boolean answer = running;
+      wasSeenRunning |= answer;
+      return answer;
     }
 
     @EventListener
@@ -138,6 +148,35 @@ class LeaderOnlyTest {
   }
 
   @Test
+  void aBeanThatStopsByItselfHandsOverAndCanLeadAgain() {
+    Poller first = new Poller();
+    Poller second = new Poller();
+    replica(first)
+        .run(
+            leader -> {
+              // Tenure has to see the bean running, or it takes the bean for one that still starts.
+              eventually(() -> assertThat(first.wasSeenRunning).isTrue());
+              replica(second)
+                  .run(
+                      standby -> {
+                        LeaderLatch latch =
+                            standby.getBean(CoordinationClient.class).latches().get(0);
+                        eventually(() -> assertThat(latch.standing().leader()).isPresent());
+                        first.running = false;
+
+                        eventually(() -> assertThat(second.running).isTrue());
+                        assertThat(first.steps)
+                            .startsWith("Gained", "start", "stop while held", "Lost");
+                        assertThat(leader.getBean(LeaderScheduledTasks.class).problems())
+                            .singleElement()
+                            .asString()
+                            .endsWith("has stopped by itself");
+                      });
+              eventually(() -> assertThat(first.running).isTrue());
+            });
+  }
+
+  @Test
   void aBeanThatSpringStartsInAStandbyIsStopped() throws InterruptedException {
     Poller poller = new Poller();
     try (CoordinationClient leader =
@@ -169,6 +208,41 @@ class LeaderOnlyTest {
               assertThat(client.latches()).isEmpty();
               assertThat(client.jobs().list()).isEmpty();
             });
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void neitherThatPropertyNorAPauseReachesAJobOfTheClient(boolean isPaused) {
+    application
+        .withPropertyValues("tenure.jobs.enabled=" + isPaused)
+        .run(
+            context -> {
+              CountDownLatch ran = new CountDownLatch(1);
+              Jobs jobs = context.getBean(CoordinationClient.class).jobs();
+              AtomicBoolean counts = new AtomicBoolean();
+              jobs.named("coded")
+                  .schedule(
+                      Schedule.every(Duration.ofSeconds(1)),
+                      (lease, due) -> {
+                        if (counts.get()) {
+                          ran.countDown();
+                        }
+                      });
+              if (isPaused) {
+                context.stop();
+              }
+              counts.set(true);
+
+              ran.await();
+            });
+  }
+
+  @Test
+  void theLogSaysWhichJobsThatPropertyDoesNotReach() {
+    var switchedOff = application.withPropertyValues("tenure.jobs.enabled=false");
+
+    assertThat(logOf(() -> switchedOff.run(context -> assertThat(context).hasNotFailed())))
+        .contains("tenure.jobs.enabled is false", "client.jobs()", "@ConditionalOnProperty");
   }
 
   @LeaderOnly(name = "plain")
