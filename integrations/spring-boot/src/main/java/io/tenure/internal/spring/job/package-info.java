@@ -7,7 +7,8 @@
  * if the job is fenced.
  *
  * <p>A {@code LeaderBean} is registered like a job. {@code FencedJobProcessor} fences the calls
- * that the application itself makes to a job.
+ * that the application itself makes to a job. {@code RefreshedBeans} brings back the beans that a
+ * refresh of Spring Cloud destroys.
  */
 @NullMarked
 package io.tenure.internal.spring.job;
