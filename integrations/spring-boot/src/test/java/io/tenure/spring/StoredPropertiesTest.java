@@ -11,7 +11,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.json.JsonParserFactory;
 
-/** Every property of the first version exists, with the same type and default. */
+/** Every property of a build before 0.1.0 exists, with the same type and default. */
 class StoredPropertiesTest {
   private static String read(String resource) throws IOException {
     try (InputStream data =
