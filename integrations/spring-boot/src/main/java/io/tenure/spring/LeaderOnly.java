@@ -25,6 +25,9 @@ import java.lang.annotation.Target;
  * pause. Tenure calls {@code stop()} even after a failed {@code start()}. If {@code stop()} throws,
  * Tenure releases the lease, even if the bean still runs.
  *
+ * <p>While a check of {@link io.tenure.Jobs#runOnlyWhile} fails, the replica stays out of the
+ * election. If it leads, it stops the bean as in a resignation.
+ *
  * <p>A frozen replica cannot stop its bean, so two beans can be active for a while. Guard their
  * writes with the lease of {@link LeadershipEvent.Gained}.
  *
