@@ -2,6 +2,7 @@ package io.tenure.spring;
 
 import io.tenure.Lease;
 import io.tenure.internal.spring.Fencing;
+import io.tenure.internal.spring.KnownBeans;
 import io.tenure.internal.spring.SetupException;
 import io.tenure.internal.spring.store.DatabaseStore;
 import java.util.Collection;
@@ -54,16 +55,10 @@ final class GuardChoice implements Fencing {
   }
 
   @Override
-  public Optional<DataSource> defaultDataSource() {
-    DataSource unique = beans.getBeanProvider(DataSource.class).getIfUnique();
-    boolean hasOwnLeaseGuard = !isAutoConfigured("springLeaseGuard") && leaseGuard() != null;
-    // Among several data sources, Spring gives the default guard the one named like its parameter.
-    if (unique == null && !hasOwnLeaseGuard && !beans.containsBean("dataSource")) {
-      // This throws and names the candidates, unless the application has one guard of its own.
-      fencingGuard();
-    }
-    return Optional.ofNullable(unique)
-        .filter(any -> isAutoConfigured(DEFAULT_GUARD) && !hasOwnLeaseGuard);
+  public boolean needsDefaultGuard() {
+    return isAutoConfigured(DEFAULT_GUARD)
+        && KnownBeans.names(beans, SpringLeaseGuard.class).stream()
+            .allMatch(this::isAutoConfigured);
   }
 
   @Override

@@ -75,8 +75,8 @@ final class MongoFencing implements Fencing {
   }
 
   @Override
-  public Optional<DataSource> defaultDataSource() {
-    return sql.defaultDataSource();
+  public boolean needsDefaultGuard() {
+    return findsSql() && sql.needsDefaultGuard();
   }
 
   @Override

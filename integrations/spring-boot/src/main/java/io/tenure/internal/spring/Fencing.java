@@ -36,10 +36,10 @@ public interface Fencing {
   void createTable();
 
   /**
-   * Returns the data source of the default guards, or empty if the application has its own guard.
-   * Throws if they cannot choose among several.
+   * Returns whether each run is known to need an auto-configured SQL guard, and so the
+   * application's main data source. This method creates no bean.
    */
-  Optional<DataSource> defaultDataSource();
+  boolean needsDefaultGuard();
 
   /**
    * Warns if the server of a fenced job has no transactions. This method does not wait for the

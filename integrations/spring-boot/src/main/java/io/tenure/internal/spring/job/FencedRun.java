@@ -10,7 +10,6 @@ import io.tenure.internal.spring.GuardedTransaction;
 import io.tenure.internal.spring.Libraries;
 import io.tenure.internal.spring.SetupException;
 import io.tenure.internal.spring.store.MongoTransactions;
-import io.tenure.internal.spring.store.PresentTransaction;
 import io.tenure.internal.warning.Causes;
 import java.lang.reflect.AnnotatedElement;
 import java.lang.reflect.Method;
@@ -26,7 +25,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.NoUniqueBeanDefinitionException;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
@@ -38,8 +37,6 @@ import org.springframework.transaction.TransactionManager;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
 import org.springframework.transaction.interceptor.TransactionAttribute;
-import org.springframework.transaction.jta.JtaTransactionManager;
-import org.springframework.transaction.support.TransactionSynchronizationUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -118,40 +115,16 @@ final class FencedRun {
       fencing.checkServer(declared.map(method -> method.manager(beans)));
     } catch (SetupException e) {
       // An application may start before its database. The first run tries again.
+    } catch (NoUniqueBeanDefinitionException e) {
+      // The rest of the application may work, so checkPrimaryBeans only warns about this.
     }
   }
 
   /** Warns if every run would fail because no bean is primary. The check takes no connection. */
   void checkPrimaryBeans() {
-    try {
-      TransactionManager main =
-          beans.getBeanProvider(PlatformTransactionManager.class).getIfUnique();
-      // The default guards run in the main manager's transaction, if there is such a manager.
-      TransactionManager guarded =
-          main != null || declared.isEmpty()
-              ? Fencing.mainManager(beans)
-              : declared.get().manager(beans);
-      Optional<DataSource> own = dataSource(guarded);
-      if (own.isPresent() || guarded instanceof JtaTransactionManager) {
-        Optional<DataSource> primary = fencing.defaultDataSource();
-        if (main == null
-            && own.isPresent()
-            && primary.filter(it -> !boundTo(it).equals(boundTo(own.get()))).isPresent()) {
-          warnings.accept(
-              "it cannot run, because its transaction manager does not use the primary DataSource: mark the manager of that DataSource as @Primary");
-        }
-      }
-    } catch (SetupException e) {
-      warnings.accept("it cannot run, because " + e.getMessage());
-    } catch (BeansException e) {
-      // A lazy bean may need a database that is still down. The first run tries again.
-    }
-  }
-
-  /** Returns the object to which Spring binds the transactions of a data source. */
-  private static Object boundTo(DataSource source) {
-    return TransactionSynchronizationUtils.unwrapResourceIfNecessary(
-        new PresentTransaction(source).dataSource());
+    new PrimaryBeans(beans, fencing)
+        .obstacle(declared)
+        .ifPresent(reason -> warnings.accept("it cannot run, because " + reason));
   }
 
   /** PostgreSQL has states of its own for a server that starts or stops, and for a full one. */
