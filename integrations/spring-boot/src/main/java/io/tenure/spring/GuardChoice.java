@@ -2,6 +2,7 @@ package io.tenure.spring;
 
 import io.tenure.Lease;
 import io.tenure.internal.spring.Fencing;
+import io.tenure.internal.spring.KnownBeans;
 import io.tenure.internal.spring.SetupException;
 import io.tenure.internal.spring.store.DatabaseStore;
 import java.util.Collection;
@@ -54,16 +55,10 @@ final class GuardChoice implements Fencing {
   }
 
   @Override
-  public Optional<DataSource> defaultDataSource() {
-    DataSource unique = beans.getBeanProvider(DataSource.class).getIfUnique();
-    boolean hasOwnLeaseGuard = !isAutoConfigured("springLeaseGuard") && leaseGuard() != null;
-    // Among several data sources, Spring gives the default guard the one named like its parameter.
-    if (unique == null && !hasOwnLeaseGuard && !beans.containsBean("dataSource")) {
-      // This throws and names the candidates, unless the application has one guard of its own.
-      fencingGuard();
-    }
-    return Optional.ofNullable(unique)
-        .filter(any -> isAutoConfigured(DEFAULT_GUARD) && !hasOwnLeaseGuard);
+  public boolean needsDefaultGuard() {
+    return isAutoConfigured(DEFAULT_GUARD)
+        && KnownBeans.names(beans, SpringLeaseGuard.class).stream()
+            .allMatch(this::isAutoConfigured);
   }
 
   @Override
@@ -149,10 +144,9 @@ final class GuardChoice implements Fencing {
     if (leaseGuard == null || !sameDatabase) {
       return new Guards(Optional.empty(), fencingGuard());
     }
-    // The lease guard alone does not stop a former leader that runs an older version of Tenure,
-    // because that version only checks its token against the fencing table (admit). The former
-    // leader is refused only if its successor has raised the token in that table, so also call
-    // admit if the table exists.
+    // The lease guard alone does not stop a former leader that only checks its token against the
+    // fencing table, as SpringFencingGuard.run and a build before 0.1.0 do. That leader is refused
+    // only if its successor has raised the token there, so also call admit if the table exists.
     boolean hasTable = fenceTables().anyMatch(leaseGuard::hasTable);
     return new Guards(Optional.of(leaseGuard), hasTable ? fencingGuard() : Optional.empty());
   }
