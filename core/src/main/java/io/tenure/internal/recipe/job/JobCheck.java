@@ -45,7 +45,7 @@ final class JobCheck implements ClientResource {
     this.changed = changed;
     this.poller =
         new Poller<>(
-            context, "job-check", function::call, this::answered, e -> exception = Optional.of(e));
+            context, "job-check", function, this::answered, e -> exception = Optional.of(e));
   }
 
   /** Returns false if the client is closing. */
