@@ -7,6 +7,7 @@ import io.tenure.spi.StoreException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -33,7 +34,7 @@ final class Admission {
    * Probes nothing yet.
    *
    * @param probe does not block, and finds the reason why there is no room, if there is one
-   * @param later starts the second probe
+   * @param later runs a task after the pause between two probes
    */
   Admission(Supplier<CompletableFuture<Optional<StoreException>>> probe, Executor later) {
     this.probe = probe;
@@ -46,6 +47,7 @@ final class Admission {
    */
   CompletableFuture<?> granted() {
     CompletableFuture<Boolean> result = new CompletableFuture<>();
+    Executor first;
     synchronized (this) {
       if (closed) {
         return CompletableFuture.failedFuture(Frameworks.closedException());
@@ -53,10 +55,15 @@ final class Admission {
       if (newest.isPresent() && !newest.get().isCompletedExceptionally()) {
         return newest.get();
       }
+      // Without a pause after a failure, the probes of many clients would get in a holder's way.
+      first = newest.isPresent() ? later : Runnable::run;
       newest = Optional.of(result);
     }
-    Futures.attempt(this::requireRoom)
-        .thenComposeAsync(first -> result.isDone() ? completedFuture(first) : requireRoom(), later)
+    Function<Boolean, CompletableFuture<Boolean>> next =
+        any -> result.isDone() ? result : requireRoom();
+    completedFuture(true)
+        .thenComposeAsync(next, first)
+        .thenComposeAsync(next, later)
         .whenComplete(
             (second, error) -> {
               if (error == null) {

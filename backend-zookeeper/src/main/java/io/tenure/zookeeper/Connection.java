@@ -84,7 +84,7 @@ final class Connection {
   }
 
   private CompletableFuture<Optional<StoreException>> probe() {
-    return frameworks.source().connectString().thenCompose(ServerCheck::of);
+    return frameworks.source().connectString().thenCompose(ServerCheck::ofRoom);
   }
 
   /** Returns the handle as soon as it is connected. The future fails after the request timeout. */

@@ -1,5 +1,6 @@
 package io.tenure.zookeeper;
 
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import io.tenure.internal.connect.FirstContact;
@@ -25,7 +26,7 @@ import org.apache.zookeeper.client.ZKClientConfig;
 
 /**
  * Finds out why a client cannot connect, which ZooKeeper's client only writes to its log. The check
- * first connects to each server without sending anything.
+ * first finds out whether each server keeps a new connection open.
  */
 final class ServerCheck {
   private static final ClientLog log = ClientLog.of(ServerCheck.class);
@@ -46,15 +47,15 @@ final class ServerCheck {
   private static final Pattern STATUS =
       Pattern.compile("Zookeeper version|This ZooKeeper|srvr is not");
 
+  private static final String ASK_STATUS = "srvr\n";
+
   /** With the line's end, the question is as long as the header for which a TLS server waits. */
   private static final ServerProbe.Protocol FOUR_LETTERS =
-      new ServerProbe.Protocol("srvr\n", STATUS, STATUS, false);
+      new ServerProbe.Protocol(ASK_STATUS, STATUS, STATUS, false);
 
   private ServerCheck() {}
 
-  /**
-   * Signals that every reachable server closed the connection before the client had sent anything.
-   */
+  /** Signals that every reachable server closed a new connection at once. */
   static final class TurnedAway extends StoreException {
     private static final long serialVersionUID = 1L;
 
@@ -81,8 +82,21 @@ final class ServerCheck {
    * server may still accept the client.
    */
   static CompletableFuture<Optional<StoreException>> of(String connectString) {
+    return checkAll(connectString, "");
+  }
+
+  /**
+   * Like {@link #of(String)}, but asks for each server's status, which it answers at once. A silent
+   * check would occupy a full server's last place, which a reconnecting holder may need.
+   */
+  static CompletableFuture<Optional<StoreException>> ofRoom(String connectString) {
+    return checkAll(connectString, ASK_STATUS);
+  }
+
+  private static CompletableFuture<Optional<StoreException>> checkAll(
+      String connectString, String question) {
     List<InetSocketAddress> servers = new ConnectStringParser(connectString).getServerAddresses();
-    return Futures.all(servers.stream().map(ServerCheck::checkTwice).toList())
+    return Futures.all(servers.stream().map(server -> checkTwice(server, question)).toList())
         .thenApply(ServerCheck::reason);
   }
 
@@ -117,33 +131,36 @@ final class ServerCheck {
 
   /**
    * One closed connection proves nothing, because a follower closes all its connections when it
-   * loses its leader.
+   * loses its leader. The second check is silent, because a port for TLS hangs up on a question.
    */
-  private static CompletableFuture<Result> checkTwice(InetSocketAddress server) {
-    return check(server)
+  private static CompletableFuture<Result> checkTwice(InetSocketAddress server, String question) {
+    return check(server, question)
         .thenCompose(
             first ->
                 first.finding() == Finding.CLOSED
-                    ? check(server)
+                    ? check(server, "")
                     : CompletableFuture.completedFuture(first));
   }
 
   /** Returns the best result of a name's addresses, because it may stand for several servers. */
-  private static CompletableFuture<Result> check(InetSocketAddress server) {
+  private static CompletableFuture<Result> check(InetSocketAddress server, String question) {
     String name = server.getHostString() + ":" + server.getPort();
     return CompletableFuture.supplyAsync(
             () -> ServerList.resolve(server),
             task -> DaemonThread.of("tenure-zookeeper-check", task).start())
         .completeOnTimeout(List.of(server), LIMIT_MILLIS, MILLISECONDS)
-        .thenCompose(all -> Futures.all(all.stream().map(one -> check(one, name)).toList()))
+        .thenCompose(
+            all -> Futures.all(all.stream().map(one -> check(one, name, question)).toList()))
         .thenApply(results -> Collections.min(results, Comparator.comparing(Result::finding)));
   }
 
-  private static CompletableFuture<Result> check(InetSocketAddress server, String name) {
+  private static CompletableFuture<Result> check(
+      InetSocketAddress server, String name, String question) {
     // The check bypasses the JVM's SOCKS proxy, as ZooKeeper's client does.
     Socket socket = new Socket(Proxy.NO_PROXY);
     CompletableFuture<Result> result = new CompletableFuture<>();
-    DaemonThread.of("tenure-zookeeper-check", () -> result.complete(check(server, name, socket)))
+    DaemonThread.of(
+            "tenure-zookeeper-check", () -> result.complete(check(server, name, question, socket)))
         .start();
     // The timeout is on the future. With a connect timeout on the socket, a connection that the
     // server closes at once would be reported as a failure to connect.
@@ -153,10 +170,11 @@ final class ServerCheck {
         .whenComplete((found, error) -> close(socket));
   }
 
-  private static Result check(InetSocketAddress server, String name, Socket socket) {
+  private static Result check(
+      InetSocketAddress server, String name, String question, Socket socket) {
     try {
       socket.connect(server);
-      return new Result(staysOpen(socket) ? Finding.OPEN : Finding.CLOSED, name);
+      return new Result(staysOpen(socket, question) ? Finding.OPEN : Finding.CLOSED, name);
     } catch (IOException e) {
       return new Result(Finding.UNREACHABLE, name + " (" + e + ")");
     }
@@ -170,8 +188,9 @@ final class ServerCheck {
     }
   }
 
-  private static boolean staysOpen(Socket socket) {
+  private static boolean staysOpen(Socket socket, String question) {
     try {
+      socket.getOutputStream().write(question.getBytes(US_ASCII));
       socket.setSoTimeout(LISTEN_MILLIS);
       return socket.getInputStream().read() >= 0;
     } catch (SocketTimeoutException e) {

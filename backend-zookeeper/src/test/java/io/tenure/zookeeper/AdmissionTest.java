@@ -55,7 +55,7 @@ class AdmissionTest {
   }
 
   @Test
-  void ifAHolderHasTakenItsPlaceAgainTheNextCallNeedsTwoNewProbes() {
+  void ifAHolderHasTakenItsPlaceAgainTheNextCallNeedsAPauseAndTwoNewProbes() {
     CompletableFuture<?> granted = admission.granted();
     findRoom();
     later.remove().run();
@@ -63,6 +63,8 @@ class AdmissionTest {
     assertThat(failure(granted)).isSameAs(full);
 
     CompletableFuture<?> again = admission.granted();
+    assertThat(probes).hasSize(2);
+    later.remove().run();
     findRoom();
     assertThat(again).isNotDone();
     later.remove().run();
