@@ -177,6 +177,7 @@ final class ErrorMapper {
     Status login = Status.fromThrowable(cause == null ? new Throwable(says) : cause);
     return switch (login.getCode()) {
       case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED, INTERNAL -> Outcome.NOT_DONE;
+      case PERMISSION_DENIED, UNAUTHENTICATED -> Outcome.REFUSED;
       default -> isFromProxy(login) ? Outcome.NOT_DONE : Outcome.REFUSED;
     };
   }

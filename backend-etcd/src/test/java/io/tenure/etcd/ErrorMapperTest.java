@@ -128,6 +128,15 @@ class ErrorMapperTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"UNAUTHENTICATED, HTTP status code 401", "PERMISSION_DENIED, HTTP status code 403"})
+  void aProxyThatDeniesTheLoginRefusesIt(Code code, String says) {
+    Status answer = code.toStatus().withDescription(says);
+
+    assertThat(outcome(Effect.READ, Status.UNAUTHENTICATED.withCause(answer.asException())))
+        .isEqualTo(Outcome.REFUSED);
+  }
+
   @Test
   void theAnswerOfAProxyIsPrintedOnOneLineAndTruncated() {
     String page = "HTTP status code 503\n\u001b[31m" + "x".repeat(10_000);
