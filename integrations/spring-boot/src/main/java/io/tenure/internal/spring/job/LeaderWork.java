@@ -29,11 +29,16 @@ interface LeaderWork {
 
   /** Returns whether the work belongs to the object, which is the bean itself and not its proxy. */
   default boolean isOf(Object target) {
-    Object found = bean();
+    return targetOf(bean()) == target;
+  }
+
+  /** Returns the object behind all proxies of a bean. */
+  static Object targetOf(Object bean) {
+    Object found = bean;
     for (Object next = found; next != null; next = AopProxyUtils.getSingletonTarget(next)) {
       found = next;
     }
-    return found == target;
+    return found;
   }
 
   /**

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.core.NestedExceptionUtils;
@@ -23,6 +24,7 @@ final class RefreshedBeans {
       "org.springframework.cloud.context.scope.refresh.RefreshScopeRefreshedEvent";
 
   private final ConfigurableListableBeanFactory beans;
+  private final JobRegistry jobs;
 
   /**
    * A name stays, because asking for a bean that exists does nothing, and refreshes may overlap.
@@ -31,8 +33,9 @@ final class RefreshedBeans {
 
   private final Map<String, String> problems = new ConcurrentHashMap<>();
 
-  RefreshedBeans(ConfigurableListableBeanFactory beans) {
+  RefreshedBeans(ConfigurableListableBeanFactory beans, JobRegistry jobs) {
     this.beans = beans;
+    this.jobs = jobs;
   }
 
   static boolean endsRefresh(ApplicationEvent event) {
@@ -55,7 +58,7 @@ final class RefreshedBeans {
   void create() {
     for (String name : names) {
       try {
-        beans.getBean(name);
+        create(name);
       } catch (RuntimeException e) {
         String sentence =
             "the jobs of the bean '" + name + "' do not run until a refresh can create it";
@@ -64,6 +67,20 @@ final class RefreshedBeans {
         problems.put(name, sentence + ": " + cause.getName());
         log.error("{}: {}", sentence, Causes.describe(e), e);
       }
+    }
+  }
+
+  /**
+   * Spring Cloud forgets an instance that another refresh overtakes during its creation, and never
+   * destroys it. Its work would then outlast all later refreshes.
+   */
+  private void create(String name) {
+    String instance = beans.isFactoryBean(name) ? BeanFactory.FACTORY_BEAN_PREFIX + name : name;
+    Object created = beans.getBean(instance);
+    for (Object now = beans.getBean(instance); now != created; now = beans.getBean(instance)) {
+      Object forgotten = LeaderWork.targetOf(created);
+      jobs.remove(work -> work.isOf(forgotten));
+      created = now;
     }
   }
 

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -197,6 +198,33 @@ class CloudRefreshTest {
               refresh(context, job + "=1s");
               assertThat(elections(context)).containsExactlyInAnyOrder("imports", "mails", "lazy");
               assertThat(problems(context)).isEmpty();
+            });
+  }
+
+  /** While its second instance is being created, another refresh empties the scope. */
+  @Scope(value = "refresh", proxyMode = ScopedProxyMode.TARGET_CLASS)
+  static class Overtaken {
+    Overtaken(Steps steps, ApplicationContext context) throws Exception {
+      steps.taken().add("created");
+      if (steps.taken().size() == 2) {
+        context.getBean("scope", DisposableBean.class).destroy();
+      }
+    }
+
+    @LeaderScheduled(name = "imports", every = "${imports:1s}")
+    public void run() {}
+  }
+
+  @Test
+  void overlappingRefreshesLeaveNoJobThatALaterOneCannotEnd() {
+    application(Overtaken.class)
+        .run(
+            context -> {
+              refresh(context);
+              assertThat(elections(context)).containsExactly("imports");
+
+              refresh(context, "imports=-");
+              assertThat(elections(context)).isEmpty();
             });
   }
 
