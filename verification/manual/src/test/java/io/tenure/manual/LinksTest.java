@@ -30,18 +30,18 @@ final class LinksTest {
   private static final Pattern NAMED_HEADING =
       Pattern.compile("(docs/[\\w/-]+\\.md), \\\\\"([^\"\\\\]+)\\\\\"");
 
-  private static List<Path> files(String... extensions) throws IOException {
-    try (Stream<Path> files = Files.walk(ROOT)) {
-      return files
-          .filter(file -> Stream.of(extensions).anyMatch(file.toString()::endsWith))
-          .filter(
-              file ->
-                  !ROOT.relativize(file)
-                      .toString()
-                      .replace(File.separatorChar, '/')
-                      .matches("(.*/)?(target|\\.git)/.*"))
-          .toList();
-    }
+  private static List<Path> files(String... extensions) {
+    return sourcesIn(ROOT.toFile())
+        .filter(file -> Stream.of(extensions).anyMatch(file.toString()::endsWith))
+        .toList();
+  }
+
+  /** Does not enter the output of builds, in which other tests' servers create and delete files. */
+  private static Stream<Path> sourcesIn(File place) {
+    File[] entries = place.listFiles((folder, name) -> !name.matches("target|\\.git"));
+    return entries == null
+        ? Stream.of(place.toPath())
+        : Stream.of(entries).flatMap(LinksTest::sourcesIn);
   }
 
   private static String read(Path file) {
