@@ -61,7 +61,8 @@ final class RecipeDefects {
                   "MEMORY",
                   Set.of("EXTERNAL_DELETION"),
                   "a closed latch does not lead",
-                  "a leader works"),
+                  "a leader works",
+                  "no timer is left"),
           CoreDefect.of(
                   "RESIGNED_CANDIDATE_DOES_NOT_ENQUEUE_AGAIN",
                   "internal/recipe/election/Candidacy.java",

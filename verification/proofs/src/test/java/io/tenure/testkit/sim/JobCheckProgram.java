@@ -10,6 +10,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -33,14 +34,17 @@ final class JobCheckProgram implements Consumer<Simulation> {
     THROW
   }
 
+  /** The terms of two jobs can have the same token. */
+  private record Term(String job, FencingToken token) {}
+
   private static final class Attempt {
-    final FencingToken token;
+    final Term term;
     final Instant due;
     final Duration begun;
     boolean isRunning = true;
 
-    Attempt(FencingToken token, Instant due, Duration begun) {
-      this.token = token;
+    Attempt(Term term, Instant due, Duration begun) {
+      this.term = term;
       this.due = due;
       this.begun = begun;
     }
@@ -50,23 +54,25 @@ final class JobCheckProgram implements Consumer<Simulation> {
   private final Map<String, List<Attempt>> attempts = new HashMap<>();
 
   /** The terms in which a run was harmed, and how. */
-  private final Map<FencingToken, String> harmed = new TreeMap<>();
+  private final Map<Term, String> harmed = new LinkedHashMap<>();
 
   /** The terms that a process has handed over while it was not ending. */
-  private final Set<FencingToken> handedOver = new HashSet<>();
+  private final Set<Term> handedOver = new HashSet<>();
 
   @Override
   public void accept(Simulation sim) {
+    // The search for the fewest faults runs a failed schedule again with the same instance.
+    attempts.clear();
+    harmed.clear();
+    handedOver.clear();
     sim.replicas(3, replica -> new Member(sim, replica).begin());
     sim.whenCalm(() -> requireRecentRuns(sim));
     sim.atEnd(
         () ->
             harmed.forEach(
-                (token, how) ->
+                (term, how) ->
                     sim.require(
-                        "a handover harms no run",
-                        !handedOver.contains(token),
-                        token + ": " + how)));
+                        "a handover harms no run", !handedOver.contains(term), term + ": " + how)));
   }
 
   private void requireRecentRuns(Simulation sim) {
@@ -146,7 +152,7 @@ final class JobCheckProgram implements Consumer<Simulation> {
     private void run(Lease lease, String key, Instant due) throws InterruptedException {
       sim.require("no job starts before its check has passed", hasPassed, key);
       sim.require("no job starts while its check fails", !isFailing || late.add(key), key);
-      Attempt attempt = new Attempt(lease.token(), due, sim.now());
+      Attempt attempt = new Attempt(new Term(lease.name(), lease.token()), due, sim.now());
       List<Attempt> ofKey = attempts.computeIfAbsent(key, any -> new ArrayList<>());
       ofKey.forEach(other -> compare(attempt, other));
       ofKey.add(attempt);
@@ -156,7 +162,7 @@ final class JobCheckProgram implements Consumer<Simulation> {
           sim.sometimes("runs that end while their check fails");
         }
       } catch (InterruptedException e) {
-        harmed.put(lease.token(), "the run of " + due + " was interrupted");
+        harmed.put(attempt.term, "the run of " + due + " was interrupted");
         throw e;
       } finally {
         attempt.isRunning = false;
@@ -167,16 +173,16 @@ final class JobCheckProgram implements Consumer<Simulation> {
       boolean isRepeated = next.due.equals(other.due);
       if (isRepeated || other.isRunning) {
         String how = isRepeated ? "repeated" : "overlapped";
-        sim.require("a term harms no run of its own", !next.token.equals(other.token), how);
-        Attempt older = next.token.compareTo(other.token) < 0 ? next : other;
-        harmed.put(older.token, "the run of " + older.due + " was " + how);
+        sim.require("a term harms no run of its own", !next.term.equals(other.term), how);
+        Attempt older = next.term.token().compareTo(other.term.token()) < 0 ? next : other;
+        harmed.put(older.term, "the run of " + older.due + " was " + how);
         sim.sometimes("runs " + how + " after a loss");
       }
     }
 
     private void observe(CoordinationEvent event) {
       if (event instanceof CoordinationEvent.Released released && !replica.isEnding()) {
-        handedOver.add(released.token());
+        handedOver.add(new Term(released.name(), released.token()));
         sim.sometimes("handovers of " + released.name());
       }
     }
