@@ -4,6 +4,7 @@ import static io.tenure.internal.testkit.StoreAnswers.failure;
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.until;
+import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.internal.testkit.Relay;
@@ -13,6 +14,8 @@ import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.spi.StoreSession;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -101,6 +104,20 @@ class HangUpTest extends StoreTest {
 
     assertThat(failure.outcome()).isEqualTo(Outcome.NOT_DONE);
     until("it has connected", () -> server.sessions() == 1);
+  }
+
+  @Test
+  void itsProbesAskForTheStatusInsteadOfOccupyingAPlace() throws IOException {
+    ServerSocket imitation = closeLater(new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1")));
+    Connection connection =
+        closeLater(connections("127.0.0.1:" + imitation.getLocalPort())).newest();
+    connection.requireAdmission();
+
+    connection.handle();
+
+    try (Socket probe = imitation.accept()) {
+      assertThat(probe.getInputStream().readNBytes(4)).asString(US_ASCII).isEqualTo("srvr");
+    }
   }
 
   @Test
