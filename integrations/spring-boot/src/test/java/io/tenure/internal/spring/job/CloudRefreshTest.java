@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -225,6 +226,39 @@ class CloudRefreshTest {
 
               refresh(context, "imports=-");
               assertThat(elections(context)).isEmpty();
+            });
+  }
+
+  @Scope("refresh")
+  static class Factory implements FactoryBean<String> {
+    @Autowired Steps steps;
+
+    @Override
+    public String getObject() {
+      steps.taken().add("produced");
+      return "product";
+    }
+
+    @Override
+    public Class<?> getObjectType() {
+      return String.class;
+    }
+
+    @LeaderScheduled(name = "factory", every = "1s")
+    public void run() {}
+  }
+
+  @Test
+  void aFactoryBeanIsCreatedAgainWithoutItsProduct() {
+    application(Factory.class)
+        .run(
+            context -> {
+              steps.taken().clear();
+
+              refresh(context);
+
+              assertThat(elections(context)).containsExactly("factory");
+              assertThat(steps.taken()).isEmpty();
             });
   }
 
