@@ -73,14 +73,14 @@ class SurroundingsTest extends WithDatabase {
   }
 
   @Test
-  void theFirstVersionCanUpdateItsRowInNewTablesAndNobodyElseChangesIt() throws Exception {
+  void anEarlyBuildCanUpdateItsRowInNewTablesAndNobodyElseChangesIt() throws Exception {
     database.execute("CREATE PUBLICATION everything FOR ALL TABLES");
     Lease lease = patient.client(url).lock("first").acquire();
-    database.execute("UPDATE tenure_server SET id = 'of the first version'");
+    database.execute("UPDATE tenure_server SET id = 'of an early build'");
     use(patient.client(url));
     database.awaitHeartbeat();
     assertThat(lease.isHeld()).isTrue();
-    assertThat(database.text("SELECT id FROM tenure_server")).isEqualTo("of the first version");
+    assertThat(database.text("SELECT id FROM tenure_server")).isEqualTo("of an early build");
   }
 
   /** Liquibase refuses a file whose checksum has changed. */

@@ -94,7 +94,7 @@ class AnnotationsTest {
 
   /** Earlier and later pods share one Lease during an update, so these texts are never edited. */
   @Test
-  void whatTheFirstVersionHasStoredIsReadAndWrittenTheSame() {
+  void whatAnEarlyBuildHasStoredIsReadAndWrittenTheSame() {
     String queue =
         "shop/lock/a%2Fb 1797895846000005; w.bfb942dd8b4ef18b858b927500000000 1797895846000003"
             + " tenure-a-0d94e1778910 'tenure/1%0Aid=a%0A; r.cdbf4ad3bab969077dd7affa00000001"

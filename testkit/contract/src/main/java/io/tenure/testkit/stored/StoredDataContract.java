@@ -262,10 +262,10 @@ public abstract class StoredDataContract {
       eventually(
           () ->
               assertThat(next.cells().get("schedule:" + name).orElseThrow().text())
-                  .as("accepted by the first version")
+                  .as("accepted by a build before 0.1.0")
                   .isEqualTo("done=" + first));
     }
-    assertThat(records.element()).as("accepted by the first version").matches(STARTED_RUN);
+    assertThat(records.element()).as("accepted by a build before 0.1.0").matches(STARTED_RUN);
     assertThat(events).noneMatch(CoordinationEvent.RunsMissed.class::isInstance);
     return first;
   }
