@@ -14,8 +14,9 @@ import java.util.Map;
  * and moves to the next history only if it can {@linkplain RecentWrites prove} that it has lost
  * nothing.
  *
- * <p>A build before 0.1.0 keeps a different kind of history in {@code tenure_server}. This version
- * never updates that row, so the two versions do not end each other's sessions.
+ * <p>A build before 0.1.0, which in this package means {@code 52c263fa}, keeps a different kind of
+ * history in {@code tenure_server}. This version never updates that row, so the two versions do not
+ * end each other's sessions.
  */
 final class History {
   /**
