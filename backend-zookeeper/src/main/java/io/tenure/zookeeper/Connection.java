@@ -7,6 +7,7 @@ import io.tenure.spi.RequestTimeouts;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -272,7 +273,8 @@ final class Connection {
     if (reason instanceof ServerCheck.TurnedAway && !contact.hasConnected()) {
       turnedAway.complete(true);
     }
-    waiting.forEach(waiter -> waiter.completeExceptionally(reason));
+    // Without the copy, this loop could also fail that repeated request.
+    List.copyOf(waiting).forEach(waiter -> waiter.completeExceptionally(reason));
   }
 
   /** Returns the handle if there is a connection. Another framework may be chosen at any time. */

@@ -7,6 +7,7 @@ import static io.tenure.testkit.Eventually.until;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.concurrent.Stages;
 import io.tenure.internal.testkit.Relay;
 import io.tenure.spi.Detail;
 import io.tenure.spi.StoreConnection;
@@ -18,8 +19,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.curator.ensemble.fixed.FixedEnsembleProvider;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -145,6 +148,33 @@ class HangUpTest extends StoreTest {
     answer(store.get("k"));
     assertThat(server.sessions()).isEqualTo(1);
     assertThat(server.hasSession(sessionId(session))).isTrue();
+  }
+
+  @Test
+  void aRequestThatIsRepeatedAtOnceIsNotFailedByTheSameCheck() {
+    works = true;
+    StoreConnection store = open(ZooKeeperBackend.builder(proxy), Duration.ofSeconds(20));
+    answer(store.get("k"));
+    works = false;
+    server.dropConnections();
+    awaitHangUp(Use.READ, store);
+
+    // The waiting requests are failed in no particular order, so one would not be enough.
+    List<CompletionStage<List<Throwable>>> failures =
+        Stream.generate(() -> failTwice(store)).limit(50).toList();
+
+    for (CompletionStage<List<Throwable>> both : failures) {
+      assertThat(answer(both)).doesNotHaveDuplicates();
+    }
+  }
+
+  private static CompletionStage<List<Throwable>> failTwice(StoreConnection store) {
+    return failureOfRead(store)
+        .thenCompose(first -> failureOfRead(store).thenApply(second -> List.of(first, second)));
+  }
+
+  private static CompletionStage<Throwable> failureOfRead(StoreConnection store) {
+    return store.get("k").handle((value, error) -> Stages.unwrap(error));
   }
 
   @Test
