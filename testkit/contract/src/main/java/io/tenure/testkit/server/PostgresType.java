@@ -54,6 +54,8 @@ final class PostgresType implements StoreType {
         fi
       fi
       shift
+      # A killed server leaves this file, and cannot start if another process now has its id.
+      rm -f "$data/postmaster.pid"
       exec $run "$0/postgres" -D "$data" "$@"
       """;
 
