@@ -64,11 +64,24 @@ class EventsTest {
   }
 
   @Test
+  void aListenerMissesNothingWhenTenThousandKeysCauseFiveEventsEach() {
+    List<CoordinationEvent> received = new ArrayList<>();
+    Events events = new Events(dispatcher, List.of(received::add), () -> false);
+    for (int i = 0; i < 50_000; i++) {
+      events.emitUnlogged(event(i));
+    }
+
+    callUsers();
+
+    assertThat(received.size()).isEqualTo(50_000);
+  }
+
+  @Test
   void aSlowListenerReceivesTheNumberOfMissedEvents() {
     List<CoordinationEvent> received = new ArrayList<>();
     Events events = new Events(dispatcher, List.of(received::add), () -> false);
     for (int i = 0; i < Events.CAPACITY + 5; i++) {
-      events.emit(event(i));
+      events.emitUnlogged(event(i));
     }
 
     callUsers();
