@@ -22,6 +22,21 @@ public record KeyPresence(
   /** A shorter absence is ignored, because the application's query may briefly miss a key. */
   private static final Duration SHORT_ABSENCE = Duration.ofMinutes(10);
 
+  /**
+   * The start of a key that has never had a valid schedule. A reader that does not know this value
+   * takes it for a wrong clock, and so also begins the key when it sees it.
+   */
+  private static final Instant NEVER = Instant.parse("9999-01-01T00:00:00Z");
+
+  /** Returns the presence of a key that is only listed, and whose due times have not begun. */
+  public static KeyPresence listed(boolean isInvalid) {
+    return new KeyPresence(NEVER, false, Optional.empty(), isInvalid, Optional.empty());
+  }
+
+  public boolean hasBegun() {
+    return !since.equals(NEVER);
+  }
+
   public KeyPresence seenAt(Instant now) {
     // A time from a leader with a wrong clock would otherwise outlast a reset of the key.
     Instant start = since.isAfter(now.plus(SHORT_ABSENCE)) ? now : since;
