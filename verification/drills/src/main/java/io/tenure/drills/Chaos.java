@@ -1,8 +1,8 @@
 package io.tenure.drills;
 
+import io.tenure.drills.chaos.ChaosReport;
+import io.tenure.drills.chaos.ChaosRun;
 import io.tenure.spi.Traits;
-import io.tenure.testkit.chaos.ChaosReport;
-import io.tenure.testkit.chaos.ChaosRun;
 import io.tenure.testkit.server.Isolation;
 import io.tenure.testkit.server.NodeNetwork;
 import io.tenure.testkit.server.PgBouncer;

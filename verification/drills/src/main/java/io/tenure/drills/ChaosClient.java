@@ -2,8 +2,8 @@ package io.tenure.drills;
 
 import io.tenure.cas.CasBackend;
 import io.tenure.cas.CasDriver;
+import io.tenure.drills.chaos.Workload;
 import io.tenure.spi.Backend;
-import io.tenure.testkit.chaos.Workload;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
