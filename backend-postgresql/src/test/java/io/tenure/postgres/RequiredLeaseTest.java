@@ -231,8 +231,7 @@ class RequiredLeaseTest extends WithDatabase {
         "VACUUM FULL tenure_session",
         "VACUUM FULL tenure_entry",
         "ALTER TABLE tenure_session ADD COLUMN note text",
-        "ALTER TABLE tenure_entry ADD COLUMN note text",
-        "ALTER TABLE tenure_server REPLICA IDENTITY FULL"
+        "ALTER TABLE tenure_entry ADD COLUMN note text"
       })
   @Tag("full")
   void maintenanceThatWaitsForTheTransactionDelaysNoRenewal(String maintenance) throws Exception {

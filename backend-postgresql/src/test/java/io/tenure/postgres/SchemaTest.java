@@ -170,7 +170,7 @@ class SchemaTest extends WithDatabase {
     assertThat(schemasWithTables()).isEqualTo("app");
   }
 
-  /** Replicas of an earlier version ignore both parameters. */
+  /** Early builds ignored both parameters, and created their tables elsewhere. */
   @ParameterizedTest
   @ValueSource(strings = {"schema=app", "dbname=postgres"})
   void aParameterThatWasIgnoredDoesNotMoveExistingTables(String parameter) throws Exception {
