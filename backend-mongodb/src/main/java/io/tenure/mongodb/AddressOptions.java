@@ -59,7 +59,8 @@ final class AddressOptions {
     if (text.matches("(?is)proxyPassword=.*")) {
       return Stream.of(text);
     }
-    // Older clients with the same address overlook this root, and so would use other locks.
+    // Existing data of such an address is below the default root, so this root would move its
+    // locks.
     if (text.matches("(?is).*;root=.*")) {
       throw new IllegalArgumentException(
           "the parameter root has no effect after a semicolon: remove it, or stop all clients and"

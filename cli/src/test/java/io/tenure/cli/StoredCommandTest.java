@@ -21,9 +21,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
- * Scripts that were written for a build before 0.1.0 keep working: what they can say, the exit
- * codes, and the output that they read. Additions break none of them, and neither do other errors
- * or help.
+ * Scripts that follow the manual keep working: what they can say, the exit codes, and the output
+ * that they read. Additions break none of them, and neither do other errors or help.
  */
 class StoredCommandTest {
   private static final String RETURNS = "returns ";

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param server the identity of the server on which this record was written
  * @param quarantine the longest quarantine that a client with a session has asked for
  * @param pause present while the store is being set up or is in quarantine
- * @param lastPause the pause that ended last. Older clients drop it when they write the layout
+ * @param lastPause the pause that ended last. A layout that an early build has written lacks it
  * @param successor present while new clients wait for the proof of a handover. Every other change
  *     of the layout drops it
  */
@@ -108,7 +108,7 @@ record LayoutRecord(
     return text.toString().getBytes(UTF_8);
   }
 
-  /** Returns the stamp of the present or last pause, or 0 if an older client has left none. */
+  /** Returns the stamp of the present or last pause, or 0 if the stored layout has none. */
   long stamp() {
     return pause
         .map(Pause::id)

@@ -79,7 +79,7 @@ final class ChangedScheduleTest {
 
     assertThat(deploy(DUE.plusSeconds(7200), dailyAnd(DUE.plusSeconds(3600)))).isEmpty();
 
-    assertThat(cell("planned:invoices")).as("what older leaders compare").isEqualTo(ids);
+    assertThat(cell("planned:invoices")).as("the ids of the schedules").isEqualTo(ids);
   }
 
   @Test
@@ -97,10 +97,10 @@ final class ChangedScheduleTest {
     assertThat(deploy(later.plusSeconds(1), DAILY)).containsExactly(later);
   }
 
-  /** An older leader advances the record, and leaves the upcoming times as they are. */
+  /** Early builds advanced the record, and left the upcoming times as they were. */
   @ParameterizedTest
   @ValueSource(ints = {1, 14, 15, 40})
-  void noRunIsLostAfterAnOlderVersionHasLed(int days) throws InterruptedException {
+  void noRunIsLostIfTheProgressIsAheadOfTheUpcomingTimes(int days) throws InterruptedException {
     runOnce();
     Instant done = DUE.plus(Duration.ofDays(days));
     store("schedule:invoices", "done=" + done);

@@ -142,7 +142,7 @@ class DroppedRunsTest extends KeysFixture {
     assertThat(dropped()).isEmpty();
   }
 
-  /** An earlier version of Tenure would end a pause whose cell has the field "resumed". */
+  /** The previous release reads the earlier pauses of a paused job from these fields. */
   @Test
   void earlierPausesHaveTheirOwnField() throws Exception {
     keyed("one").close();

@@ -18,7 +18,9 @@ final class ClientProcesses implements AutoCloseable {
 
   private static final int MAX_SILENCE_MINUTES = 3;
 
-  /** This variable may hold the class path of an earlier release, which every third client uses. */
+  /**
+   * This variable may hold the class path of the previous release, which every third client uses.
+   */
   private static final String OLDER_RELEASE = "TENURE_CHAOS_OLDER";
 
   private final Class<?> main;

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Handovers and lossy failovers hit a random mix of present clients, older clients, and clients
- * without a quarantine. Some clients are cut off during each event, and new ones arrive after it.
- * The old server may be stopped before every client has asked it for its proof.
+ * Handovers and lossy failovers hit a random mix of ordinary clients, clients without stamps, and
+ * clients without a quarantine. Some clients are cut off during each event, and new ones arrive
+ * after it. The old server may be stopped before every client has asked it for its proof.
  */
 @Tag("simulation")
 class CasMixedFleetTest {

@@ -24,7 +24,7 @@ record SimulatedHandovers(Successors successors, Set<List<String>> proofs)
         : Optional.of("the former server does not confirm it");
   }
 
-  /** Clients that follow no server stand for older versions, which wait for no proof. */
+  /** Clients that follow no server wait for no proof. */
   @Override
   public boolean mayHaveTakenOver(String server) {
     return successors != Successors.NONE;

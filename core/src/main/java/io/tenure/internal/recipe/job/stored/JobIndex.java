@@ -34,8 +34,8 @@ public final class JobIndex {
   }
 
   /**
-   * Reads the cells up to a missing one. It continues if the first cell is missing, because an
-   * earlier version of Tenure deletes it when it is empty.
+   * Reads the cells up to a missing one. It continues if the first cell is missing, because early
+   * builds deleted it when it was empty.
    */
   public static List<Page> read(Reader reader) throws InterruptedException {
     return continued(new Page(KEY, reader.get(KEY)), reader);

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * The numbers and names of a job's keys, as they are stored in the job's {@link StatusRecord}.
  *
- * @param stuckWait what a stuck key waits for. Earlier versions of Tenure do not store it
+ * @param stuckWait what a stuck key waits for. Records of early builds lack it
  */
 public record KeyCensus(
     int count,
@@ -106,7 +106,7 @@ public record KeyCensus(
                     fields.text("keys.stuck.wait")));
   }
 
-  /** Earlier versions of Tenure name only the failing keys, and count the running ones. */
+  /** Records of early builds name only the failing keys, and count the running ones. */
   private static KeyGroup decode(Fields fields, String field) {
     return new KeyGroup(
         Integer.parseInt(fields.text(field).orElse("0")),

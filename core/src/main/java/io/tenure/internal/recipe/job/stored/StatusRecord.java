@@ -42,7 +42,7 @@ public record StatusRecord(
   private static final String FORMAT = "tenure-runs/1";
   private static final String FAILURE = "failure.";
 
-  /** The last success. Its duration is zero if an earlier version of Tenure has stored it. */
+  /** The last success. Its duration is zero if the record lacks one. */
   public record Success(Instant ended, Duration duration) {}
 
   /**
@@ -134,7 +134,7 @@ public record StatusRecord(
 
   /**
    * Returns when the latest attempt of an open run began, or empty if no attempt is in progress. No
-   * phase is stored for a first attempt that begins on time, or by earlier versions of Tenure.
+   * phase is stored for a first attempt that begins on time.
    */
   public Optional<Instant> runningSince(OpenRun run) {
     if (phase.isPresent() && phase.get().run().equals(run)) {
@@ -198,7 +198,7 @@ public record StatusRecord(
             new StatusRecord(
                 run(fields, ""),
                 fields.time("success").map(ended -> decodeSuccess(ended, fields)),
-                // Earlier versions of Tenure store a failure only as the last run.
+                // Records of early builds have a failure only as the last run.
                 run(fields, FAILURE).or(() -> run(fields, "").filter(StatusRecord::isFailure)),
                 fields.time("next"),
                 fields.time("open.due").map(due -> decodePhase(due, fields)),
