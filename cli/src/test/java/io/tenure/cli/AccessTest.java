@@ -1,5 +1,6 @@
 package io.tenure.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -66,6 +67,16 @@ class AccessTest {
 
   private static String tls(TlsFiles files, Path certificate, Path key) {
     return "--tls --trust " + files.authority() + " --certificate " + certificate + " --key " + key;
+  }
+
+  @Test
+  void aSecretInAnotherEncodingIsRefusedWithTheNameOfItsFile() throws Exception {
+    Path file = Files.write(directory.resolve("wide"), "canary".getBytes(UTF_16));
+
+    CommandResult ran = raise(NOTHING, "consul://127.0.0.1:1", "--token-file " + file);
+
+    assertThat(ran.code()).isEqualTo(2);
+    assertThat(ran.err()).contains("wide is not in UTF-8").doesNotContain("canary");
   }
 
   @Test
