@@ -3,11 +3,9 @@ package io.tenure.internal.spring.lock;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.tenure.CoordinationClient;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
-import java.util.List;
 import org.hibernate.Session;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -15,7 +13,6 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.springframework.dao.OptimisticLockingFailureException;
 
 /** What a new lock reads again, and what it leaves alone. */
 @Tag("full")
@@ -38,43 +35,20 @@ class JpaRefreshTest {
   }
 
   @Test
-  void aLoadedCollectionIsRefreshedOrCannotOverwriteANewerVersion() {
-    Runnable tag =
-        () ->
-            shop.withPurchase(
-                purchase -> {
-                  assertThat(purchase.tags).containsExactly("gift");
-                  shop.meanwhile("INSERT INTO Purchase_tags VALUES (1, 'paid')");
-                  shop.meanwhile("UPDATE Purchase SET total = 5, version = 1");
-                  shop.service.locked(
-                      () -> {
-                        assertThat(purchase.total).isEqualTo(5);
-                        purchase.tags.add("express");
-                      });
-                });
-    if (Shop.REFRESHES_COLLECTIONS) {
-      tag.run();
-    } else {
-      assertThatThrownBy(tag::run).isInstanceOf(OptimisticLockingFailureException.class);
-    }
+  void aLoadedCollectionIsRefreshed() {
+    shop.withPurchase(
+        purchase -> {
+          assertThat(purchase.tags).containsExactly("gift");
+          shop.meanwhile("INSERT INTO Purchase_tags VALUES (1, 'paid')");
+          shop.meanwhile("UPDATE Purchase SET total = 5, version = 1");
+          shop.service.locked(
+              () -> {
+                assertThat(purchase.total).isEqualTo(5);
+                purchase.tags.add("express");
+              });
+        });
     assertThat(shop.jdbc.queryForList("SELECT tags FROM Purchase_tags", String.class))
-        .contains("gift", "paid")
-        .hasSize(Shop.REFRESHES_COLLECTIONS ? 3 : 2);
-  }
-
-  @Test
-  void theHealthNamesTheVersionAndWhatStaysStale() {
-    List<String> problems = shop.context.getBean(CoordinationClient.class).health().problems();
-    if (Shop.REFRESHES_COLLECTIONS) {
-      assertThat(problems).noneMatch(problem -> problem.contains("Hibernate"));
-    } else {
-      assertThat(problems)
-          .anySatisfy(
-              problem ->
-                  assertThat(problem)
-                      .contains("Hibernate 6.5.", "collections that were loaded", "postInitialize")
-                      .doesNotContain("all entities"));
-    }
+        .containsExactlyInAnyOrder("gift", "paid", "express");
   }
 
   @Test

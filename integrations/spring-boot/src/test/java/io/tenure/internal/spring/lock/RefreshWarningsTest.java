@@ -69,11 +69,11 @@ class RefreshWarningsTest {
   void fillingACollectionGetsOneWarning() {
     try (Shop shop = shop()) {
       for (int i = 0; i < 2; i++) {
-        assertThat(linesAfterFilteredFetch(shop)).isEqualTo(Shop.REFRESHES_COLLECTIONS ? 2 : 1);
+        assertThat(linesAfterFilteredFetch(shop)).isEqualTo(2);
       }
       assertThat(warnings(shop))
-          .hasSize(Shop.REFRESHES_COLLECTIONS ? 1 : 0)
-          .allSatisfy(
+          .singleElement()
+          .satisfies(
               warning -> assertThat(warning).contains("stock", "Purchase.lines").contains(CURES));
     }
   }
@@ -177,7 +177,7 @@ class RefreshWarningsTest {
   @Test
   void thePropertyCanSayThatTheRefreshIsIntended() {
     try (Shop shop = shop("tenure.refresh-entities=true")) {
-      assertThat(linesAfterFilteredFetch(shop)).isEqualTo(Shop.REFRESHES_COLLECTIONS ? 2 : 1);
+      assertThat(linesAfterFilteredFetch(shop)).isEqualTo(2);
       assertThat(cityOfReadOnlyPurchase(shop, "hidden")).isEqualTo("Bern");
       shop.withPurchase(
           purchase -> {

@@ -139,10 +139,6 @@ final class Shop implements AutoCloseable {
     }
   }
 
-  /** The build runs the tests on Hibernate 6.5 too. */
-  static final boolean REFRESHES_COLLECTIONS =
-      !org.hibernate.Version.getVersionString().startsWith("6.5.");
-
   final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
   final JdbcTemplate jdbc;
   final Service service;
