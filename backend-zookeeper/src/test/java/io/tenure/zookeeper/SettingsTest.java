@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.Expected;
 import io.tenure.internal.testkit.StoreAnswers;
+import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.Detail;
 import io.tenure.spi.Entry;
@@ -28,6 +29,7 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsTest extends StoreTest {
@@ -296,6 +298,18 @@ class SettingsTest extends StoreTest {
 
     assertThat(failure.outcome()).isEqualTo(Outcome.REFUSED);
     assertThat(failure).hasMessageContaining("PT2S (requested: PT15S)");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"PT4S, PT2S", "PT5S, PT2.5S", "PT15S, PT3S"})
+  void withoutATickThreeSecondsOrHalfTheTtlAreAssumed(Duration ttl, Duration tick) {
+    String address = "zookeeper://" + server.connectString();
+    for (Backend backend : List.of(Backend.connect(address), ZooKeeperBackend.connect(address))) {
+      assertThat(backend.traits().minTtl()).isEqualTo(Duration.ofSeconds(4));
+      // The server grants at most 2 s, and the refusal of that session names the tick.
+      assertThat(StoreAnswers.failure(closeLater(backend.open(spec(ttl))).openSession()))
+          .hasMessageContaining("ticks of " + tick);
+    }
   }
 
   @Test

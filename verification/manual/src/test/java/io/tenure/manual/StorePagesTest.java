@@ -50,7 +50,7 @@ final class StorePagesTest {
           "postgresql.md", "postgresql://localhost:1/a",
           "redis.md", "redis://localhost:1",
           "sqlite.md", "sqlite:tenure.db",
-          "zookeeper.md", "zookeeper://localhost:1?tick=3s");
+          "zookeeper.md", "zookeeper://localhost:1");
 
   static Set<String> stores() {
     return new TreeSet<>(ADDRESSES.keySet());
