@@ -23,10 +23,10 @@ public sealed interface LeadershipEvent {
   record Gained(Lease lease) implements LeadershipEvent {}
 
   /**
-   * The term is over for this replica, and the bean has stopped or has failed to start.
+   * The term is over for this replica, and the bean has stopped, or has failed to start or to stop.
    *
    * @param lease the lease, which has been lost, or is still held until the listeners have returned
-   *     or the drain time has passed
+   *     or the drain time runs out
    */
   record Lost(Lease lease) implements LeadershipEvent {}
 }
