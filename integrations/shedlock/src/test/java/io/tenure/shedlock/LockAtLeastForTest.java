@@ -47,16 +47,16 @@ class LockAtLeastForTest {
 
   private static void assertThatItOutlastsAShortJob(Backend store) throws InterruptedException {
     try (CoordinationClient other = patient(store)) {
+      LockConfiguration configuration =
+          new LockConfiguration(Instant.now(), "reports", AN_HOUR, AN_HOUR);
       try (CoordinationClient client = patient(store)) {
-        LockConfiguration configuration =
-            new LockConfiguration(Instant.now(), "reports", AN_HOUR, AN_HOUR);
-
         new TenureLockProvider(client).lock(configuration).orElseThrow().unlock();
 
         assertThat(other.lock("reports").tryAcquire()).isEmpty();
       }
-      // Closing the client has released the lock.
-      assertThat(other.lock("reports").acquire().isHeld()).isTrue();
+      // Closing the client has released the lock, so only the cell keeps the job from running.
+      other.lock("reports").acquire().close();
+      assertThat(new TenureLockProvider(other).lock(configuration)).isEmpty();
     }
   }
 
