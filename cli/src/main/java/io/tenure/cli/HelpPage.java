@@ -129,7 +129,7 @@ record HelpPage(String summary, String details, String example) {
               until it gets SIGTERM. When the application's process dies, the sidecar removes
               that process's entries from the store, so that failover does not wait for the
               TTL. It must have the same user id, store and namespace as the application. It
-              does not release locks held by "exec", whose program can outlive the CLI.
+              does not release locks held by "exec", whose program may still be stopping.
               """,
               "sidecar /run/reports");
     };

@@ -37,7 +37,7 @@ final class TerminalSignals {
       signals.restorations.add(Signal.INT.handle(signals::interrupted));
       return Optional.of(signals);
     } catch (IllegalStateException e) {
-      warn.accept(e.getMessage() + "; Ctrl+C or Ctrl+Z may leave the program without the lock");
+      warn.accept(e.getMessage() + "; Ctrl+C or Ctrl+Z may get the program killed");
       return Optional.empty();
     }
   }
@@ -47,12 +47,12 @@ final class TerminalSignals {
    *
    * @param check runs first, when this process cannot be suspended any more
    */
-  Program start(ProcessBuilder builder, Runnable check, Consumer<String> warn) {
+  Program start(ProcessBuilder builder, Mark mark, Runnable check, Consumer<String> warn) {
     // The program would inherit that a signal is ignored, but it does not inherit a handler.
     SUSPENDING.forEach(signal -> restorations.add(signal.handle(() -> {})));
     witness = Optional.of(InterruptWitness.start());
     check.run();
-    Program job = TerminalJob.start(builder, warn);
+    Program job = TerminalJob.start(builder, mark, warn);
     running = Optional.of(job.leader());
     // With a handler, a message from the background would be retried forever under "stty tostop".
     SUSPENDING.forEach(Signal::ignore);
