@@ -1,6 +1,7 @@
 package io.tenure.cli;
 
 import static io.tenure.testkit.Eventually.eventually;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
@@ -170,7 +171,7 @@ class JobKeysTest {
   }
 
   @Test
-  void statusShowsARunThatReturnedAfterAnInterrupt() throws Exception {
+  void statusPointsOutAStoredSuccessThatReturnedAfterAnInterrupt() throws Exception {
     try (CoordinationClient client = connect()) {
       CountDownLatch begun = new CountDownLatch(1);
       SingletonTask job =
@@ -189,6 +190,15 @@ class JobKeysTest {
       client.jobs().runNow("batch");
       begun.await();
       job.close();
+      assertThat(tenure("status").out()).contains(", interrupted");
+
+      String stored = "outcome=SUCCEEDED error=java.lang.InterruptedException";
+      client
+          .cells()
+          .update(
+              "runs:batch",
+              runs ->
+                  runs.orElseThrow().text().replace("outcome=INTERRUPTED", stored).getBytes(UTF_8));
 
       assertThat(tenure("status").out()).contains("returned after an interrupt");
     }

@@ -3,7 +3,13 @@ package io.tenure.internal.recipe.job;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.JobRun.Outcome;
+import io.tenure.SingletonTask;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -22,32 +28,100 @@ class CaughtInterruptTest extends JobFixture {
   }
 
   @Test
-  void aLeaderThatHasLostItsLeaseSaysThatTheRunMayBeRepeated() {
-    replica("one");
-    replica("two");
+  void theNextLeaderRepeatsTheRun() throws Exception {
+    CoordinationClient one = replica("one");
     passUntil(at(1));
-    store.endSessionAt(0);
-    passUntil(at(2));
+    one.close();
+
+    assertThat(lastRun().outcome()).isEqualTo(Outcome.INTERRUPTED);
+    work = SUCCEED;
+    replica("two");
 
     assertThat(starts).containsExactly(NOON, NOON);
-    assertThat(log("WARN", "returned normally"))
-        .singleElement()
-        .asString()
-        .contains("may repeat")
-        .doesNotContain("not repeated");
+    assertThat(lastRun().outcome()).isEqualTo(Outcome.SUCCEEDED);
+    assertThat(lastRun().attempt()).isEqualTo(1);
   }
 
   @Test
-  void theRunIsMarkedAndNotRepeated() throws Exception {
+  void aRunWithOneAttemptIsGivenUp() throws Exception {
+    settings = job -> job.attempts(1);
     CoordinationClient one = replica("one");
     passUntil(at(1));
     one.close();
     replica("two");
 
     assertThat(starts).containsExactly(NOON);
-    assertThat(cell("runs:").orElseThrow())
-        .contains("outcome=SUCCEEDED error=java.lang.InterruptedException");
-    assertThat(log("WARN", "job 'reports'", "drainWithin")).hasSize(1);
+    assertThat(lastRun().outcome()).isEqualTo(Outcome.GIVEN_UP);
+  }
+
+  @Test
+  void aKeyIsRepeatedToo() {
+    List<String> runs = new ArrayList<>();
+    for (String name : List.of("one", "two")) {
+      CoordinationClient client = client(name);
+      client
+          .jobs()
+          .named(JOB)
+          .scheduleEach(
+              () -> Map.of("tenant", HOURLY),
+              (lease, key, due) -> {
+                runs.add(name + " " + due);
+                work.run(lease, due);
+              });
+      passUntil(now().plus(MINUTE.multipliedBy(2)));
+      client.close();
+    }
+
+    assertThat(runs).containsExactly("one " + NOON, "two " + NOON);
+  }
+
+  @Test
+  void workThatNoticesTheLossBeforeItsInterruptIsNotWhole() {
+    List<Optional<Exception>> verdicts = new ArrayList<>();
+    work =
+        (lease, due) -> {
+          work = SUCCEED;
+          // As in a paused process, the deadline passes before any timer fires.
+          turns.time.pause(JobStore.TTL);
+          verdicts.add(CurrentAttempt.judge());
+        };
+    replica("one");
+    passUntil(at(1));
+
+    assertThat(verdicts.get(0)).containsInstanceOf(InterruptedException.class);
+  }
+
+  @Test
+  void aShutdownAfterTheVerdictDoesNotRepeatTheRun() throws Exception {
+    judgeBeforeTheWork();
+    CoordinationClient one = replica("one");
+    passUntil(at(1));
+    one.close();
+    replica("two");
+
+    assertThat(starts).containsExactly(NOON);
+    assertThat(lastRun().outcome()).isEqualTo(Outcome.SUCCEEDED);
+  }
+
+  @Test
+  void aTimeLimitAfterTheVerdictDoesNotRepeatTheRun() throws Exception {
+    judgeBeforeTheWork();
+    settings = job -> job.timeLimit(MINUTE);
+    replica("one");
+    passUntil(at(30));
+
+    assertThat(starts).containsExactly(NOON);
+    assertThat(lastRun().outcome()).isEqualTo(Outcome.SUCCEEDED);
+  }
+
+  /** The work then stands for the commit of a fenced run, and for what follows it. */
+  private void judgeBeforeTheWork() {
+    SingletonTask.DueWork commit = work;
+    work =
+        (lease, due) -> {
+          assertThat(CurrentAttempt.judge()).isEmpty();
+          commit.run(lease, due);
+        };
   }
 
   @Test
@@ -57,7 +131,6 @@ class CaughtInterruptTest extends JobFixture {
     passUntil(NOON.plusSeconds(1));
     one.close();
 
-    assertThat(lastRun().error()).isEmpty();
-    assertThat(log("drainWithin")).isEmpty();
+    assertThat(lastRun().outcome()).isEqualTo(Outcome.SUCCEEDED);
   }
 }

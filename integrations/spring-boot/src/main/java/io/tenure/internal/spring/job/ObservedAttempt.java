@@ -3,14 +3,13 @@ package io.tenure.internal.spring.job;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
 import io.tenure.internal.concurrent.Throttle;
+import io.tenure.internal.recipe.job.CurrentAttempt;
 import io.tenure.spi.Printable;
 import io.tenure.spring.LeaderScheduled;
 import java.lang.reflect.Method;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
@@ -54,7 +53,7 @@ final class ObservedAttempt {
     void run(Map<String, Object> reactorContext) throws Throwable;
   }
 
-  void run(Optional<String> key, BooleanSupplier isTimeUp, Work attempt) throws Throwable {
+  void run(Optional<String> key, Work attempt) throws Throwable {
     if (registry.isNoop()) {
       attempt.run(Map.of());
       return;
@@ -69,11 +68,8 @@ final class ObservedAttempt {
         () -> {
           try {
             attempt.run(Map.of(REACTOR_KEY, observation));
-            if (isTimeUp.getAsBoolean()) {
-              observation.error(new TimeoutException("the attempt has exceeded its time limit"));
-            } else {
-              context.setComplete(true);
-            }
+            CurrentAttempt.judge()
+                .ifPresentOrElse(observation::error, () -> context.setComplete(true));
           } catch (Throwable e) {
             if (!(e instanceof InterruptedException)) {
               logFailure(key, e);

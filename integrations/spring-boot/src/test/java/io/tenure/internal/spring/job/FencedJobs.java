@@ -134,14 +134,9 @@ final class FencedJobs {
     }
   }
 
-  /** The interrupt alone can come early, if a busy machine has delayed the start of the job. */
-  static void swallowInterruptAndOutlast(Duration limit) {
-    long end = System.nanoTime() + limit.toNanos();
+  static void swallowInterrupt() {
     while (!Thread.interrupted()) {
       LockSupport.park();
-    }
-    while (end - System.nanoTime() > 0) {
-      LockSupport.parkNanos(end - System.nanoTime());
     }
   }
 

@@ -117,7 +117,7 @@ class RunSettingsTest {
   static class Overruns {
     @LeaderScheduled(name = "slow", fixedDelay = "1h", timeLimit = "1s", attempts = 1)
     void run() {
-      FencedJobs.swallowInterruptAndOutlast(Duration.ofSeconds(1));
+      FencedJobs.swallowInterrupt();
     }
   }
 
