@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.tenure.FencingToken;
 import io.tenure.Lease;
 import io.tenure.SingletonTask;
-import io.tenure.SingletonTask.OnFailure;
 import io.tenure.fencing.InMemoryFencingGuard;
 import io.tenure.testkit.sim.Replica;
 import io.tenure.testkit.sim.Schedules;
@@ -35,7 +34,6 @@ final class SimulatedTaskTest {
         replica ->
             SingletonTask.start(
                 replica.client().leaderLatch("reports"),
-                OnFailure.RESIGN, // A new token fences a write whose outcome is unknown.
                 lease -> {
                   FencingToken token = lease.token();
                   long count = call(replica, () -> archive.seal(token));
@@ -114,7 +112,6 @@ final class SimulatedTaskTest {
         replica ->
             SingletonTask.start(
                 replica.client().leaderLatch("reports"),
-                OnFailure.RESIGN,
                 lease -> {
                   long count = call(replica, archive::count);
                   while (lease.isHeld()) { // and after this line anything may happen

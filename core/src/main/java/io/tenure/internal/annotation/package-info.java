@@ -1,4 +1,4 @@
-/** Annotations that IDEs and linters read from the class files of the API. */
+/** Annotations on the API that are no part of it. IDEs, linters and the core read them. */
 @NullMarked
 package io.tenure.internal.annotation;
 

@@ -165,13 +165,14 @@ abstract class TaskContract extends ContractGroup {
   }
 
   @Test
-  void aTaskThatFailsIsReportedAndRunAgainInTheSameTerm() {
+  void aTaskThatFailsIsReportedAndCanRunAgainInTheSameTerm() {
     TestClient a = clients.join("a");
     LeaderLatch latch = a.latch("e");
     CompletableFuture<Lease> second = new CompletableFuture<>();
     AtomicInteger runs = new AtomicInteger();
     SingletonTask.start(
         latch,
+        OnFailure.RETRY,
         lease -> {
           if (runs.incrementAndGet() == 1) {
             throw new IllegalStateException("planned");
@@ -186,14 +187,13 @@ abstract class TaskContract extends ContractGroup {
   }
 
   @Test
-  void aTaskThatFailsCanResignInFavourOfAnotherProcess() throws InterruptedException {
+  void aTaskThatFailsResignsInFavourOfAnotherProcess() throws InterruptedException {
     TestClient a = clients.join("a");
     TestClient b = clients.join("b");
     CountDownLatch standbyIsThere = new CountDownLatch(1);
     LeaderLatch latch = a.latch("e");
     SingletonTask.start(
         latch,
-        OnFailure.RESIGN,
         lease -> {
           standbyIsThere.await();
           throw new IllegalStateException("planned");

@@ -5,6 +5,7 @@
  *   ShardedTask --&gt; a latch and a LatchTask for each of its shards
  *   LatchTask   --&gt; a TaskTerm, with its own thread, for each term
  *               --&gt; FailureStreak: lists work that keeps failing in the health report
+ *               --&gt; FailureBackoff: delays the resignation after a failure
  * </pre>
  *
  * <p>{@link io.tenure.internal.recipe.task.LatchTask} listens to the latch in the lane, and starts

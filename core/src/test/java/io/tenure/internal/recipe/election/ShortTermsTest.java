@@ -68,18 +68,6 @@ class ShortTermsTest {
   }
 
   @Test
-  void aTaskThatResignsOnFailureCountsToo() {
-    SingletonTask.start(
-        latch,
-        SingletonTask.OnFailure.RESIGN,
-        lease -> {
-          throw new IllegalStateException("the broker is down");
-        });
-
-    assertThat(pauses(3, this::runWork)).containsExactly(0, 0, 15);
-  }
-
-  @Test
   void aJobThatResignsNeverWaits() {
     LatchTask.run(latch, SingletonTask.OnFailure.RETRY, TaskTerm::resign);
 

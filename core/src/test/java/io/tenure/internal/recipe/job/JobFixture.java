@@ -132,16 +132,7 @@ abstract class JobFixture {
 
   /** Returns work that ignores interrupts, as a read from a socket does. */
   SingletonTask.DueWork hang(Duration duration) {
-    return (lease, due) -> {
-      long endNanos = turns.time.read() + duration.toNanos();
-      while (turns.time.read() < endNanos) {
-        try {
-          turns.sleep(Duration.ofNanos(endNanos - turns.time.read()));
-        } catch (InterruptedException e) {
-          // Ignores the interrupt on purpose.
-        }
-      }
-    };
+    return (lease, due) -> turns.hang(duration);
   }
 
   JobDetails details() throws InterruptedException {

@@ -36,11 +36,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * A store with cells and one queue, which answers at once. A session ends only when it is closed or
+ * A store with cells and queues, which answers at once. A session ends only when it is closed or
  * the test ends it. The class relies on {@link Turns} instead of locks.
  */
-final class JobStore implements Backend, StoreConnection, DataLossReports {
-  static final Duration TTL = Duration.ofMinutes(10);
+public final class JobStore implements Backend, StoreConnection, DataLossReports {
+  public static final Duration TTL = Duration.ofMinutes(10);
 
   final Map<String, Versioned> cells = new TreeMap<>();
 
@@ -65,7 +65,7 @@ final class JobStore implements Backend, StoreConnection, DataLossReports {
   int requests;
 
   /** The number of reads and changes of the entries' payloads. */
-  int queueRequests;
+  public int queueRequests;
 
   /** Receives the delivery of each read of the entries' payloads, and may delay it. */
   Executor answersOfQueue = Runnable::run;
@@ -90,14 +90,14 @@ final class JobStore implements Backend, StoreConnection, DataLossReports {
   }
 
   /** Ends the session of an entry, and tells its client before the entry is gone. */
-  void endSessionAt(int position) {
+  public void endSessionAt(int position) {
     long entry = queue.get(position).revision();
     Session owner = sessions.stream().filter(it -> it.own.contains(entry)).findAny().orElseThrow();
     owner.ended.complete(new StoreException(StoreException.Outcome.SESSION_GONE, "it has expired"));
     owner.close();
   }
 
-  void revokeLeader() {
+  public void revokeLeader() {
     long leader = queue.get(0).revision();
     List.copyOf(watches).stream()
         .filter(watch -> watch.revision() == leader)
@@ -106,6 +106,15 @@ final class JobStore implements Backend, StoreConnection, DataLossReports {
 
   void wakeLeader() {
     change(queue.get(0), Optional.empty());
+  }
+
+  /** Returns the entries of all queues, in the order of their creation. */
+  public List<Entry> entries() {
+    return List.copyOf(queue);
+  }
+
+  public int watchedQueues() {
+    return feeds.size();
   }
 
   /** Adds a standby that never leaves. */
@@ -349,6 +358,7 @@ final class JobStore implements Backend, StoreConnection, DataLossReports {
               "",
               Optional.of(payload));
       queue.replaceAll(it -> it.revision() == entry.revision() ? updated : it);
+      List.copyOf(feeds).forEach(Runnable::run);
       return completedFuture(null);
     }
 

@@ -18,9 +18,9 @@ import java.util.concurrent.ThreadFactory;
  * Lets the test's thread and the threads of jobs take turns, in manual time. A job's thread runs
  * only while the test waits in {@link #settle}, and until it waits through this scheduler.
  */
-final class Turns implements Scheduler, ThreadFactory, Executor {
-  final ManualTime time = new ManualTime();
-  Runnable onNewThread = () -> {};
+public final class Turns implements Scheduler, ThreadFactory, Executor {
+  public final ManualTime time = new ManualTime();
+  public Runnable onNewThread = () -> {};
 
   /** Stands in for the threads that Tenure creates for users' code from now on. */
   Executor ownThreads = Runnable::run;
@@ -75,7 +75,7 @@ final class Turns implements Scheduler, ThreadFactory, Executor {
   }
 
   /** Runs callbacks and jobs until all of them wait. */
-  void settle() {
+  public void settle() {
     while (true) {
       while (!callbacks.isEmpty()) {
         callbacks.remove().run();
@@ -90,14 +90,26 @@ final class Turns implements Scheduler, ThreadFactory, Executor {
     }
   }
 
-  void pass(Duration duration) {
+  public void pass(Duration duration) {
     settle();
     time.pass(duration);
   }
 
   /** Lets a job's work take time. */
-  void sleep(Duration duration) throws InterruptedException {
+  public void sleep(Duration duration) throws InterruptedException {
     await(new CompletableFuture<Void>(), duration.toNanos());
+  }
+
+  /** Lets work take time and ignore interrupts, as a read from a socket does. */
+  public void hang(Duration duration) {
+    long endNanos = time.read() + duration.toNanos();
+    while (time.read() < endNanos) {
+      try {
+        sleep(Duration.ofNanos(endNanos - time.read()));
+      } catch (InterruptedException e) {
+        // Ignores the interrupt on purpose.
+      }
+    }
   }
 
   @Override

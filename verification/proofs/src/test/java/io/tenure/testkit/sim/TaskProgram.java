@@ -1,5 +1,6 @@
 package io.tenure.testkit.sim;
 
+import io.tenure.CoordinationEvent;
 import io.tenure.LeaderLatch;
 import io.tenure.LeadershipListener;
 import io.tenure.Lease;
@@ -9,7 +10,7 @@ import java.util.function.Consumer;
 
 /** A singleton task that blocks, sometimes fails, and sometimes is slow to stop. */
 final class TaskProgram implements Consumer<Simulation> {
-  /** The longest pause after a failure, and some time to resign. */
+  /** The longest pause before a retry, and some time to resign. */
   private static final Duration MAX_IDLE = Duration.ofSeconds(10);
 
   @Override
@@ -27,6 +28,9 @@ final class TaskProgram implements Consumer<Simulation> {
 
     /** When it was elected, or its work last stopped. */
     private Duration idleSince = Duration.ZERO;
+
+    /** Beside the latch's listeners, each failure doubles the pause before the resignation. */
+    private Duration maxBackoff = Duration.ofMillis(500);
 
     Host(Simulation sim, Replica replica, Ledger ledger) {
       this.sim = sim;
@@ -71,8 +75,17 @@ final class TaskProgram implements Consumer<Simulation> {
           replica.random().nextBoolean()
               ? SingletonTask.OnFailure.RETRY
               : SingletonTask.OnFailure.RESIGN;
+      if (onFailure == SingletonTask.OnFailure.RESIGN) {
+        replica.client().onEvent(this::countFailure);
+      }
       SingletonTask.start(latch, onFailure, this::work);
       sim.whenCalm(() -> requireNotIdle(latch));
+    }
+
+    private void countFailure(CoordinationEvent event) {
+      if (event instanceof CoordinationEvent.TaskFailed && maxBackoff.toMinutes() < 1) {
+        maxBackoff = maxBackoff.multipliedBy(2);
+      }
     }
 
     private void requireNotIdle(LeaderLatch latch) {
@@ -83,7 +96,7 @@ final class TaskProgram implements Consumer<Simulation> {
               || replica.isDead()
               || replica.isEnding()
               || !latch.isLeader()
-              || sim.now().minus(idleSince).compareTo(MAX_IDLE) < 0,
+              || sim.now().minus(idleSince).compareTo(MAX_IDLE.plus(maxBackoff)) < 0,
           replica.name() + " leads, but has run nothing since " + idleSince);
     }
 

@@ -1,0 +1,65 @@
+package io.tenure.internal.recipe.task;
+
+import io.tenure.Candidate;
+import io.tenure.CoordinationClient;
+import io.tenure.CoordinationEvent;
+import io.tenure.internal.recipe.job.JobStore;
+import io.tenure.internal.recipe.job.Turns;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+
+/** The replicas of tasks on one store, in manual time. */
+abstract class TaskFixture {
+  static final Duration SECOND = Duration.ofSeconds(1);
+  static final Duration MINUTE = Duration.ofMinutes(1);
+  static final Duration DAY = Duration.ofDays(1);
+  static final Duration TTL = JobStore.TTL;
+
+  final Turns turns = new Turns();
+  final JobStore store = new JobStore();
+  private final long originNanos = turns.time.read();
+  private final List<CoordinationEvent> events = new ArrayList<>();
+  private final List<CoordinationClient> clients = new ArrayList<>();
+
+  @AfterEach
+  void closeClients() {
+    clients.forEach(CoordinationClient::close);
+    turns.settle();
+  }
+
+  final CoordinationClient client(String name) {
+    CoordinationClient client =
+        CoordinationClient.builder(store)
+            .candidate(name)
+            .ticker(turns.time)
+            .scheduler(turns)
+            .threadFactory(turns)
+            .executor(turns)
+            .onEvent(events::add)
+            .build();
+    clients.add(client);
+    return client;
+  }
+
+  /** Returns the time since the test began. */
+  long millis() {
+    return (turns.time.read() - originNanos) / 1_000_000;
+  }
+
+  <E> List<E> events(Class<E> kind) {
+    turns.settle();
+    return events.stream().filter(kind::isInstance).map(kind::cast).toList();
+  }
+
+  List<String> problems(CoordinationClient client) {
+    turns.settle();
+    return client.health().problems();
+  }
+
+  List<String> candidates(String election) throws InterruptedException {
+    turns.settle();
+    return client("observer").election(election).queue().stream().map(Candidate::id).toList();
+  }
+}
