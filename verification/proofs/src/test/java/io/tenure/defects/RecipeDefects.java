@@ -170,7 +170,7 @@ final class RecipeDefects {
               .inSchedules("JOB_KEYS", "MEMORY", Set.of(), "no run of a key is lost"),
           CoreDefect.of(
                   "SHARDS_ARE_KEPT",
-                  "internal/recipe/task/ShardedTask.java",
+                  "internal/recipe/task/OwnShards.java",
                   ".filter(shard -> !mine.contains(shard)) .forEach(this::leave);",
                   ".filter(shard -> mine.isEmpty()) .forEach(this::leave);")
               .inSchedules("SHARDS", "MEMORY", Set.of(), "shards are balanced")

@@ -5,6 +5,7 @@
  *   QueuedLatch --&gt; Candidacy --&gt; one Contender for each term
  *       |               +--&gt; Fitness: lets a fitter candidate overtake
  *       +--&gt; TermListeners --&gt; ListenerAdapter: calls a user's listener
+ *       +--&gt; OtherWork: the shards for which a latch stands in
  *       +--&gt; LeadershipFutures, StandingReader: answer callers
  *
  *   QueueElection: observes an election without being a candidate

@@ -2,7 +2,8 @@
  * Runs a user's work while a latch leads.
  *
  * <pre>
- *   ShardedTask --&gt; a latch and a LatchTask for each of its shards
+ *   ShardedTask --&gt; Division: waits for replicas with another number of shards
+ *               --&gt; OwnShards: a latch and a LatchTask for each shard of this replica
  *   LatchTask   --&gt; a TaskTerm, with its own thread, for each term
  *               --&gt; FailureStreak: lists work that keeps failing in the health report
  *               --&gt; FailureBackoff: delays the resignation after a failure

@@ -1,0 +1,266 @@
+package io.tenure.internal.recipe.task;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+import io.tenure.CoordinationClient;
+import io.tenure.CoordinationEvent;
+import io.tenure.Health;
+import io.tenure.LeaderLatch;
+import io.tenure.SingletonTask;
+import io.tenure.internal.queue.InternalClient;
+import io.tenure.internal.recipe.election.QueuedLatch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Replicas that divide the task "orders" differently. All work takes three seconds to stop. */
+class DivisionTest extends TaskFixture {
+  private static final String TASK = "orders";
+  private static final Duration STOPPING = Duration.ofSeconds(3);
+  private static final int UNDIVIDED = 0;
+
+  private final CoordinationClient a = client("a");
+  private final CoordinationClient b = client("b");
+  private final CoordinationClient c = client("c");
+
+  /** For each work in progress, its replica's number of shards. */
+  private final List<Integer> running = new ArrayList<>();
+
+  private int starts;
+  private int overlaps;
+
+  @AfterEach
+  void requireNoOverlap() {
+    assertThat(overlaps).as("starts beside another division").isZero();
+  }
+
+  private SingletonTask start(CoordinationClient client, int shards) {
+    return start(client.leaderLatch(TASK), shards);
+  }
+
+  private SingletonTask start(LeaderLatch latch, int shards) {
+    SingletonTask task =
+        shards == UNDIVIDED
+            ? SingletonTask.start(latch, lease -> work(shards))
+            : SingletonTask.startShards(latch, shards, (lease, shard) -> work(shards));
+    turns.pass(MINUTE);
+    return task;
+  }
+
+  private void work(int shards) throws InterruptedException {
+    starts++;
+    overlaps += running.stream().anyMatch(other -> other != shards) ? 1 : 0;
+    running.add(shards);
+    try {
+      turns.sleep(DAY);
+    } finally {
+      turns.hang(STOPPING);
+      running.remove(Integer.valueOf(shards));
+    }
+  }
+
+  private void assertRunning(int shards) {
+    turns.pass(MINUTE);
+    assertThat(running).hasSize(Math.max(1, shards)).containsOnly(shards);
+  }
+
+  private static QueuedLatch place(CoordinationClient client) {
+    return (QueuedLatch)
+        client.latches().stream().filter(it -> it.name().equals(TASK)).findAny().orElseThrow();
+  }
+
+  @Test
+  void aNewNumberWaitsUntilTheLastOldShardHasStopped() {
+    SingletonTask first = start(a, 2);
+    start(b, 2);
+    start(c, 3);
+
+    first.close();
+    assertRunning(2);
+    b.close();
+    assertRunning(3);
+  }
+
+  @Test
+  void shardsAndTheUndividedTaskWaitForEachOther() {
+    start(a, UNDIVIDED);
+    start(b, 2);
+    assertThat(problems(b)).singleElement().asString().contains("'a'", "undivided");
+
+    a.close();
+    assertRunning(2);
+    start(c, UNDIVIDED);
+    assertRunning(2);
+    b.close();
+    assertRunning(UNDIVIDED);
+  }
+
+  @Test
+  void aWaitingReplicaIsUpAndSaysForWhomItWaits() {
+    List<String> keptOut = new ArrayList<>();
+    ((InternalClient) b).onKeptOut(keptOut::add);
+    start(a, 2);
+    start(b, 3);
+
+    assertThat(b.health().status()).isEqualTo(Health.Status.UP);
+    assertThat(problems(b))
+        .containsExactly(
+            "the 3 shards of 'orders' wait for the replica 'a', which runs that task in 2 shards; if that is other work, rename one of them");
+    assertThat(keptOut).containsExactly("orders/3");
+
+    a.close();
+    assertThat(problems(b)).isEmpty();
+  }
+
+  @Test
+  void aWaitingTaskThatIsClosedLeavesNothing() {
+    start(a, 2);
+    start(b, 3).close();
+
+    assertThat(problems(b)).isEmpty();
+    assertThat(b.latches()).isEmpty();
+    assertThat(store.watchedQueues()).isOne();
+  }
+
+  @Test
+  void aMemberThatMayWorkWatchesOnlyTheMembers() {
+    start(a, 2);
+    start(b, 2);
+
+    assertThat(store.watchedQueues()).isEqualTo(2);
+    assertThat(b.leases()).hasSize(1);
+  }
+
+  @Test
+  void closingThePlaceOfAStandbyStopsTheShardsFirst() throws InterruptedException {
+    start(a, 2);
+    SingletonTask second = start(b, 2);
+    start(c, 3);
+
+    a.latches().forEach(latch -> ((QueuedLatch) latch).closeAsync());
+    turns.pass(SECOND);
+    place(b).close();
+
+    assertThat(second.awaitCompletion(SECOND)).isTrue();
+    assertRunning(3);
+  }
+
+  @Test
+  void aShardThatClosesThePlaceDoesNotWaitForItself() {
+    List<Long> closedAtMillis = new ArrayList<>();
+    SingletonTask.startShards(
+        a.leaderLatch(TASK),
+        1,
+        (lease, shard) -> {
+          place(a).close();
+          closedAtMillis.add(Thread.interrupted() ? millis() : -1);
+        });
+    turns.pass(MINUTE);
+
+    assertThat(closedAtMillis).containsExactly(0L);
+    assertThat(a.latches()).isEmpty();
+  }
+
+  @Test
+  void resigningThePlaceStopsTheShardsFirst() {
+    start(a, 2);
+    start(b, 3);
+
+    place(a).resignAsync();
+
+    assertRunning(3);
+  }
+
+  @Test
+  void aRevokedPlaceStopsTheShards() {
+    start(a, 2);
+    start(b, 3);
+
+    store.revokeLeader();
+
+    turns.pass(TTL);
+    assertRunning(3);
+  }
+
+  @Test
+  void aReplicaThatHasLostItsSessionWaitsBehindTheNewNumber() {
+    start(a, 2);
+    start(b, 2);
+    start(c, 3);
+    long place = place(b).revision().orElseThrow();
+
+    store.endSessionAt(
+        IntStream.range(0, store.entries().size())
+            .filter(i -> store.entries().get(i).revision() == place)
+            .findAny()
+            .orElseThrow());
+    turns.pass(MINUTE);
+
+    assertThat(b.leases()).isEmpty();
+    assertThat(problems(b)).singleElement().asString().contains("'c'");
+    a.close();
+    assertRunning(3);
+  }
+
+  @Test
+  void theWorkFollowsTheFitNumberThereAndBack() {
+    AtomicInteger live = new AtomicInteger(3);
+    start(a.leaderLatch(TASK).fitness(() -> live.get() == 2 ? 1 : 0), 2);
+    start(b.leaderLatch(TASK).fitness(() -> live.get() == 2 ? 1 : 0), 2);
+    start(c.leaderLatch(TASK).fitness(() -> live.get() == 3 ? 1 : 0), 3);
+
+    for (int shards : new int[] {3, 2, 3, 2}) {
+      live.set(shards);
+      turns.pass(TTL);
+      assertRunning(shards);
+    }
+  }
+
+  @Test
+  void aClientWithItsOwnLatchOfThatNameMeansOtherWork() throws InterruptedException {
+    start(a, 2);
+    LeaderLatch later = a.leaderLatch(TASK).start();
+    turns.pass(MINUTE);
+
+    assertThat(later.isLeader()).isTrue();
+    assertThat(starts).as("no shard was restarted").isEqualTo(2);
+
+    b.leaderLatch(TASK).start();
+    start(b, 3);
+    assertThat(candidates("orders/shards")).containsExactly("a", "b");
+    assertThat(problems(a)).isEmpty();
+    a.close();
+    assertRunning(3);
+  }
+
+  @Test
+  void oneClientCanChangeItsDivision() throws InterruptedException {
+    LeaderLatch undivided = a.leaderLatch(TASK);
+    start(undivided, UNDIVIDED);
+    ((QueuedLatch) undivided).closeAsync();
+    SingletonTask two = start(a, 2);
+    assertRunning(2);
+
+    start(a, 3);
+    two.close();
+    assertRunning(3);
+
+    place(a).closeAsync();
+    start(a, UNDIVIDED);
+    assertRunning(UNDIVIDED);
+    assertThat(candidates("orders/shards")).isEmpty();
+    assertThat(events(CoordinationEvent.TaskStuck.class)).isEmpty();
+  }
+
+  @Test
+  void aNameWithoutRoomForTheSecondElectionIsRefusedAtOnce() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> start(a.leaderLatch("x".repeat(249)), 1))
+        .withMessageContaining("255 bytes");
+  }
+}
