@@ -44,6 +44,7 @@ class StaleTokenTest {
     CompletableFuture<List<String>> problems = new CompletableFuture<>();
     SingletonTask.start(
         client.leaderLatch("e"),
+        SingletonTask.OnFailure.RETRY,
         lease -> {
           if (starts.getAndIncrement() == 0) {
             throw new IllegalStateException("as a framework wraps it", new Refusal());

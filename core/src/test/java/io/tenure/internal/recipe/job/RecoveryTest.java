@@ -78,6 +78,21 @@ class RecoveryTest extends JobFixture {
 
   @Test
   void aRunThatFinishedDuringTheOutageIsNotRepeated() {
+    work = take(Duration.ofSeconds(65));
+    replica("a");
+    passUntil(at(1));
+    store.isUnwritable = key -> true;
+    passUntil(at(2));
+    store.isUnwritable = key -> false;
+
+    loseDataUntil(at(3));
+    passUntil(at(59));
+
+    assertThat(starts).containsExactly(NOON);
+  }
+
+  @Test
+  void aRunThatReturnedOnlyAfterTheLossOfItsLeaseIsRepeated() {
     work = hang(Duration.ofSeconds(65));
     replica("a");
     passUntil(at(1));
@@ -85,7 +100,7 @@ class RecoveryTest extends JobFixture {
     loseDataUntil(at(2));
     passUntil(at(59));
 
-    assertThat(starts).containsExactly(NOON);
+    assertThat(starts).containsExactly(NOON, NOON);
   }
 
   @Test

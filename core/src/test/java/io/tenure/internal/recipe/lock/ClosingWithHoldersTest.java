@@ -1,0 +1,95 @@
+package io.tenure.internal.recipe.lock;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.tenure.CoordinationClient;
+import io.tenure.Lease;
+import io.tenure.internal.recipe.job.JobStore;
+import io.tenure.internal.recipe.job.Turns;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** A client that is closed while work runs under its locks, in manual time. */
+class ClosingWithHoldersTest {
+  private static final Duration MARGIN = Duration.ofSeconds(5);
+
+  private final Turns turns = new Turns();
+  private final JobStore store = new JobStore();
+  private final CoordinationClient client = client();
+  private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+
+  private CoordinationClient client() {
+    return CoordinationClient.builder(store)
+        .safetyMargin(MARGIN)
+        .ticker(turns.time)
+        .scheduler(turns)
+        .threadFactory(turns)
+        .executor(turns)
+        .build();
+  }
+
+  private void beginClosing() {
+    turns
+        .newThread(
+            () -> {
+              client.close();
+              closed.complete(true);
+            })
+        .start();
+    turns.settle();
+  }
+
+  @Test
+  void theLeaseEndsAtOnceButItsLockStaysTakenUntilItIsClosed() throws InterruptedException {
+    Lease lease = client.lock("a").acquire();
+    CompletableFuture<Lease> successor = client().lock("a").acquireAsync();
+
+    beginClosing();
+    assertThat(lease.isHeld()).isFalse();
+    assertThat(lease.lost().toCompletableFuture()).isDone();
+    turns.pass(MARGIN.minusSeconds(1));
+    assertThat(successor).isNotDone();
+
+    lease.close();
+    turns.settle();
+    assertThat(successor).isCompleted();
+    assertThat(closed).isDone();
+  }
+
+  @Test
+  void theSessionFreesAllOtherLocksAfterOneSafetyMargin() throws InterruptedException {
+    client.lock("a").acquire();
+    client.lock("b").shared().acquire();
+
+    beginClosing();
+    turns.pass(MARGIN.minusMillis(1));
+    assertThat(store.entries()).hasSize(2);
+    turns.pass(Duration.ofMillis(1));
+
+    assertThat(store.entries()).isEmpty();
+    assertThat(closed).isDone();
+  }
+
+  @Test
+  void aHolderThatWasJustRevokedKeepsItsTimeToStop() throws InterruptedException {
+    client.lock("a").acquire();
+    store.revokeLeader();
+
+    beginClosing();
+
+    assertThat(store.entries()).hasSize(1);
+    turns.pass(MARGIN);
+    assertThat(closed).isDone();
+  }
+
+  @Test
+  void aLeaderAndAReleasedLockDelayNothing() throws InterruptedException {
+    client.leaderLatch("reports").start().await();
+    client.lock("a").acquire().close();
+
+    beginClosing();
+
+    assertThat(closed).isDone();
+  }
+}
