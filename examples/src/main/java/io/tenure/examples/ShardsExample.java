@@ -1,5 +1,6 @@
 package io.tenure.examples;
 
+import java.time.Duration;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.SingletonTask;
@@ -14,18 +15,23 @@ public final class ShardsExample {
   /** Processes the shards, and exits once all four have started. */
   public static void main(String... args) throws InterruptedException {
     try (CoordinationClient client = CoordinationClient.create(Stores.fromArguments(args))) {
+      var timeLimit = Duration.ofSeconds(30);
       SingletonTask shards =
-          SingletonTask.startShards(
-              client.leaderLatch("orders"), 4, (lease, shard) -> process(lease, shard));
+          SingletonTask.startShardSteps(
+              client.leaderLatch("orders"),
+              4,
+              timeLimit,
+              (lease, shard) -> {
+                process(lease, shard);
+                return Duration.ofMinutes(1); // the pause before this shard's next step
+              });
       ALL.await();
       shards.close();
     }
   }
 
-  private static void process(Lease lease, int shard) throws InterruptedException {
+  private static void process(Lease lease, int shard) {
     System.out.println("processing shard " + shard + " of " + lease.name());
     ALL.countDown();
-    // This wait is interrupted when the shard moves or this replica stops.
-    new CountDownLatch(1).await();
   }
 }

@@ -7,6 +7,7 @@
  *   LatchTask   --&gt; a TaskTerm, with its own thread, for each term
  *               --&gt; FailureStreak: lists work that keeps failing in the health report
  *               --&gt; FailureBackoff: delays the resignation after a failure
+ *   Steps: the work of a LatchTask that calls a user's step in a loop
  * </pre>
  *
  * <p>{@link io.tenure.internal.recipe.task.LatchTask} listens to the latch in the lane, and starts
@@ -21,7 +22,8 @@
  * Each shard has its own election, and only the leader of that election runs the shard. A {@link
  * io.tenure.internal.recipe.task.ShardTable} says which member should enter which shard's election.
  * The first member publishes the table in the metadata of its entry, and all members watch it. A
- * wrong or late table can unbalance the shards, but never gives a shard two owners.
+ * wrong or late table can unbalance the shards, but never gives a shard two owners. While a member
+ * says that it has stuck work, the others are standbys for its shards.
  *
  * <p>This package is internal to Tenure and may change with every release.
  */

@@ -177,13 +177,25 @@ class DivisionTest extends TaskFixture {
   }
 
   @Test
-  void aRevokedPlaceStopsTheShards() {
-    start(a, 2);
+  void aRevokedPlaceInterruptsAStepAtOnce() {
+    SingletonTask.startShardSteps(
+        a.leaderLatch(TASK),
+        1,
+        DAY,
+        (lease, shard) -> {
+          running.add(1);
+          try {
+            turns.sleep(DAY);
+          } finally {
+            running.clear();
+          }
+          return DAY;
+        });
+    turns.pass(TTL);
     start(b, 3);
 
     store.revokeLeader();
 
-    turns.pass(TTL);
     assertRunning(3);
   }
 

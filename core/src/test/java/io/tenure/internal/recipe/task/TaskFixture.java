@@ -33,6 +33,7 @@ abstract class TaskFixture {
     CoordinationClient client =
         CoordinationClient.builder(store)
             .candidate(name)
+            .safetyMargin(SECOND)
             .ticker(turns.time)
             .scheduler(turns)
             .threadFactory(turns)
