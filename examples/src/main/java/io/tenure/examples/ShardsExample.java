@@ -1,9 +1,9 @@
 package io.tenure.examples;
 
-import java.time.Duration;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.SingletonTask;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 
 /** Shows work that is split into four shards, which the replicas divide among themselves. */

@@ -79,7 +79,7 @@ public final class StoredEntry {
    * Returns the entry as a read of its queue reports it. Unless the read asks for payloads, the
    * revision and the payload are left out, as some real stores do.
    */
-  Entry show(Detail detail) {
+  public Entry show(Detail detail) {
     return detail == Detail.PAYLOADS
         ? entry(revision, Optional.of(payload.clone()))
         : entry(0, Optional.empty());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Lease;
 import io.tenure.SingletonTask;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -81,6 +82,33 @@ abstract class ShardContract extends ContractGroup {
     Map<String, Set<Integer>> again = awaitShares(Map.of("a", 4, "b", 3));
     assertThat(again.get("a")).containsAll(three.get("a"));
     assertThat(again.get("b")).containsAll(three.get("b"));
+    assertThat(overlaps).isEmpty();
+  }
+
+  @Test
+  void anotherNumberOfShardsBeginsOnlyWhenTheLastOldReplicaHasStopped() {
+    SingletonTask first = start(clients.join("a"));
+    awaitShares(Map.of("a", 7));
+    SingletonTask second = start(clients.join("b"));
+    awaitShares(Map.of("a", 4, "b", 3));
+    TestClient next = clients.join("c");
+    Set<Integer> begun = ConcurrentHashMap.newKeySet();
+    SingletonTask.startShardSteps(
+        next.latch("e"),
+        2,
+        Duration.ofDays(1),
+        (lease, shard) -> {
+          overlaps.addAll(owners.values());
+          begun.add(shard);
+          return Duration.ofDays(1);
+        });
+    eventually(() -> assertThat(next.client().health().problems().toString()).contains("'a'"));
+
+    first.close();
+    awaitShares(Map.of("b", 7));
+    second.close();
+
+    eventually(() -> assertThat(begun).hasSize(2));
     assertThat(overlaps).isEmpty();
   }
 

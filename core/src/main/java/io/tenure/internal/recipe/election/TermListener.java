@@ -9,6 +9,11 @@ import java.util.concurrent.CompletableFuture;
 public interface TermListener {
   void elected(HeldLease lease);
 
+  /** Returns whether a resignation may stop work of this listener. */
+  default boolean hasWork() {
+    return true;
+  }
+
   /** The future completes when this listener has stopped its work. */
   CompletableFuture<Void> resigning(HeldLease lease);
 

@@ -1,8 +1,12 @@
 package io.tenure.testkit.sim;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.tenure.ClientBuilder;
 import io.tenure.ClientClosedException;
 import io.tenure.CoordinationClient;
+import io.tenure.inmemory.model.StoredEntry;
+import io.tenure.spi.Detail;
 import io.tenure.spi.QueueName;
 import java.time.Duration;
 import java.time.Instant;
@@ -259,16 +263,21 @@ public final class Replica {
 
   /**
    * Returns the entry of this process's current leadership term. The result is empty if the process
-   * does not lead, or takes part in several elections.
+   * does not lead, takes part in several elections, or runs shards, which have terms of their own.
    */
   Optional<EntryKey> term() {
     return elections.size() == 1
         ? world
             .store()
             .head(elections.iterator().next())
-            .filter(entry -> entry.session().owner() == this)
+            .filter(entry -> entry.session().owner() == this && !standsForShards(entry))
             .map(entry -> new EntryKey(entry.queue(), entry.revision()))
         : Optional.empty();
+  }
+
+  private static boolean standsForShards(StoredEntry entry) {
+    byte[] payload = entry.show(Detail.PAYLOADS).payload().orElseThrow();
+    return new String(payload, UTF_8).contains("\nm.tenure.shards=");
   }
 
   /** Returns the client's session, if it has one. */

@@ -104,7 +104,15 @@ enum Program {
       "runs that end while their check fails",
       "handovers of reports",
       "handovers of invoices",
-      "runs repeated after a loss");
+      "runs repeated after a loss"),
+  STEPS(
+      1,
+      StepsProgram::new,
+      "guarded writes",
+      "steps that throw",
+      "steps over their limit",
+      "stuck steps",
+      "stuck shards");
 
   private static final int FEWEST = 200;
   private static final Duration SHORT = Duration.ofSeconds(20);

@@ -135,7 +135,7 @@ final class TaskProgram implements Consumer<Simulation> {
       } catch (InterruptedException e) {
         sim.sometimes("tasks interrupted");
         if (replica.random().nextInt(4) == 0) {
-          finish(sim.now().plusMillis(replica.random().nextInt(5_000)));
+          ignoreInterrupts(replica, Duration.ofMillis(replica.random().nextInt(5_000)));
         }
         throw e;
       } finally {
@@ -143,17 +143,19 @@ final class TaskProgram implements Consumer<Simulation> {
         idleSince = sim.now();
       }
     }
+  }
 
-    /** Completes its current work, ignoring interrupts. */
-    private void finish(Duration done) {
-      for (Duration left = done.minus(sim.now());
-          !left.isNegative() && !left.isZero();
-          left = done.minus(sim.now())) {
-        try {
-          replica.sleep(left);
-        } catch (InterruptedException e) {
-          sim.sometimes("tasks interrupted again");
-        }
+  /** Takes time as a read from a socket does. */
+  static void ignoreInterrupts(Replica replica, Duration length) {
+    Simulation sim = replica.simulation();
+    Duration done = sim.now().plus(length);
+    for (Duration left = length;
+        !left.isNegative() && !left.isZero();
+        left = done.minus(sim.now())) {
+      try {
+        replica.sleep(left);
+      } catch (InterruptedException e) {
+        sim.sometimes("tasks interrupted again");
       }
     }
   }
