@@ -17,11 +17,9 @@ import org.junit.jupiter.api.Test;
 class ClosingClientTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
+  private final InMemoryBackend store = InMemoryBackend.create();
   private final CoordinationClient client =
-      CoordinationClient.builder(InMemoryBackend.create())
-          .leaseTtl(Duration.ofDays(1))
-          .safetyMargin(HOUR)
-          .build();
+      CoordinationClient.builder(store).leaseTtl(Duration.ofDays(1)).safetyMargin(HOUR).build();
 
   private SimpleLock lockForAnHour() {
     return new TenureLockProvider(client)
@@ -41,7 +39,7 @@ class ClosingClientTest {
   }
 
   @Test
-  void aRunningJobIsWaitedForUntilItEnds() {
+  void aRunningJobIsWaitedForAndStillRecordsItsEnd() throws InterruptedException {
     SimpleLock running = lockForAnHour();
     Lease lease = TenureLockProvider.lease();
     CompletableFuture<Void> closed = close();
@@ -51,5 +49,8 @@ class ClosingClientTest {
     running.unlock();
 
     answer(closed);
+    try (CoordinationClient next = CoordinationClient.create(store)) {
+      assertThat(next.cells().get("shedlock/reports")).isPresent();
+    }
   }
 }

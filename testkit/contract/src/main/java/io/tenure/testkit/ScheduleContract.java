@@ -183,7 +183,7 @@ abstract class ScheduleContract extends ContractGroup {
 
   @Test
   @Tag("full")
-  void aRunThatIsInterruptedByACloseMayFinishToo() throws InterruptedException {
+  void aRunThatReturnsAfterTheInterruptOfACloseStaysOpen() throws InterruptedException {
     begin(TWO);
     CompletableFuture<Instant> begun = new CompletableFuture<>();
     try (TestClient member = joinAt("a", TWO.plusSeconds(3_601))) {
@@ -195,15 +195,14 @@ abstract class ScheduleContract extends ContractGroup {
             try {
               new CountDownLatch(1).await();
             } catch (InterruptedException e) {
-              // Restore the interrupt flag and return normally. This imitates a run that is nearly
-              // finished when it is interrupted, and so still completes.
+              // Java's usual idiom, with which the run returns normally.
               Thread.currentThread().interrupt();
             }
           });
       answer(begun);
     }
 
-    assertThat(record()).isEqualTo("done=2026-12-19T03:00:00Z");
+    assertThat(record()).endsWith("starts=0");
   }
 
   @Test

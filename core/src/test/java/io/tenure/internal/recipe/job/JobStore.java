@@ -70,6 +70,12 @@ public final class JobStore implements Backend, StoreConnection, DataLossReports
   /** Receives the delivery of each read of the entries' payloads, and may delay it. */
   Executor answersOfQueue = Runnable::run;
 
+  /** Receives the delivery of each view of a watched queue, and may delay it. */
+  public Executor answersOfWatches = Runnable::run;
+
+  /** Whether a watch begins with the view of a server that lags behind. */
+  public boolean isFirstViewEmpty;
+
   int maxKeys = StoreConnection.super.maxKeysOfJob();
 
   private final List<Entry> queue = new ArrayList<>();
@@ -238,8 +244,15 @@ public final class JobStore implements Backend, StoreConnection, DataLossReports
   @Override
   public Subscription watch(
       QueueName name, Detail detail, Consumer<QueueView> onView, Consumer<Throwable> onEnd) {
-    Runnable feed = () -> onView.accept(view(name));
+    Runnable feed =
+        () -> {
+          QueueView found = view(name);
+          answersOfWatches.execute(() -> onView.accept(found));
+        };
     feeds.add(feed);
+    if (isFirstViewEmpty) {
+      onView.accept(new QueueView(List.of(), 0));
+    }
     feed.run();
     return () -> feeds.remove(feed);
   }

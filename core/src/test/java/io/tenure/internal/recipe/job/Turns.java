@@ -21,6 +21,7 @@ import java.util.concurrent.ThreadFactory;
 public final class Turns implements Scheduler, ThreadFactory, Executor {
   public final ManualTime time = new ManualTime();
   public Runnable onNewThread = () -> {};
+  public Runnable onStackTrace = () -> {};
 
   /** Stands in for the threads that Tenure creates for users' code from now on. */
   Executor ownThreads = Runnable::run;
@@ -58,6 +59,12 @@ public final class Turns implements Scheduler, ThreadFactory, Executor {
     public void interrupt() {
       wasInterrupted = true;
       super.interrupt();
+    }
+
+    @Override
+    public StackTraceElement[] getStackTrace() {
+      onStackTrace.run();
+      return super.getStackTrace();
     }
 
     void await(CompletableFuture<?> future) throws InterruptedException {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,6 @@ import org.junit.jupiter.api.Test;
 /** Replicas that divide the task "orders" differently. All work takes three seconds to stop. */
 class DivisionTest extends TaskFixture {
   private static final String TASK = "orders";
-  private static final Duration STOPPING = Duration.ofSeconds(3);
   private static final int UNDIVIDED = 0;
 
   private final CoordinationClient a = client("a");
@@ -31,6 +31,7 @@ class DivisionTest extends TaskFixture {
   /** For each work in progress, its replica's number of shards. */
   private final List<Integer> running = new ArrayList<>();
 
+  private Duration stopping = Duration.ofSeconds(3);
   private int starts;
   private int overlaps;
 
@@ -59,7 +60,7 @@ class DivisionTest extends TaskFixture {
     try {
       turns.sleep(DAY);
     } finally {
-      turns.hang(STOPPING);
+      turns.hang(stopping);
       running.remove(Integer.valueOf(shards));
     }
   }
@@ -94,6 +95,10 @@ class DivisionTest extends TaskFixture {
 
     a.close();
     assertRunning(2);
+    SingletonTask withdrawn = start(c, UNDIVIDED);
+    assertThat(problems(b)).singleElement().asString().contains("'c' cannot lead 'orders'");
+    withdrawn.close();
+    assertThat(problems(b)).isEmpty();
     start(c, UNDIVIDED);
     assertRunning(2);
     b.close();
@@ -124,15 +129,15 @@ class DivisionTest extends TaskFixture {
 
     assertThat(problems(b)).isEmpty();
     assertThat(b.latches()).isEmpty();
-    assertThat(store.watchedQueues()).isOne();
+    assertThat(store.watchedQueues()).as("those of the first replica").isEqualTo(2);
   }
 
   @Test
-  void aMemberThatMayWorkWatchesOnlyTheMembers() {
+  void aFurtherMemberThatMayWorkWatchesOnlyTheMembers() {
     start(a, 2);
     start(b, 2);
 
-    assertThat(store.watchedQueues()).isEqualTo(2);
+    assertThat(store.watchedQueues()).isEqualTo(3);
     assertThat(b.leases()).hasSize(1);
   }
 
@@ -151,14 +156,16 @@ class DivisionTest extends TaskFixture {
   }
 
   @Test
-  void aShardThatClosesThePlaceDoesNotWaitForItself() {
+  void aStepThatClosesThePlaceDoesNotWaitForItself() {
     List<Long> closedAtMillis = new ArrayList<>();
-    SingletonTask.startShards(
+    SingletonTask.startShardSteps(
         a.leaderLatch(TASK),
         1,
+        DAY,
         (lease, shard) -> {
           place(a).close();
-          closedAtMillis.add(Thread.interrupted() ? millis() : -1);
+          closedAtMillis.add(millis());
+          return DAY;
         });
     turns.pass(MINUTE);
 
@@ -205,6 +212,8 @@ class DivisionTest extends TaskFixture {
     start(b, 2);
     start(c, 3);
     long place = place(b).revision().orElseThrow();
+    int before = starts;
+    store.answersOfWatches = view -> turns.schedule(view, SECOND.toNanos());
 
     store.endSessionAt(
         IntStream.range(0, store.entries().size())
@@ -213,6 +222,7 @@ class DivisionTest extends TaskFixture {
             .orElseThrow());
     turns.pass(MINUTE);
 
+    assertThat(starts).as("no shard has started in it again").isEqualTo(before + 1);
     assertThat(b.leases()).isEmpty();
     assertThat(problems(b)).singleElement().asString().contains("'c'");
     a.close();
@@ -231,6 +241,63 @@ class DivisionTest extends TaskFixture {
       turns.pass(TTL);
       assertRunning(shards);
     }
+  }
+
+  @Test
+  void anUnfitStandbyKeepsItsPlaceUntilItsShardsHaveStopped() {
+    AtomicInteger fitness = new AtomicInteger(1);
+    start(a, 2);
+    start(b.leaderLatch(TASK).fitness(fitness::get), 2);
+
+    fitness.set(0);
+    passUntil(() -> place(b).revision().isEmpty());
+
+    assertThat(b.leases()).isEmpty();
+  }
+
+  @Test
+  void aReplicaThatRecoversWhileItsShardsStopKeepsItsPlace() {
+    AtomicInteger fitness = new AtomicInteger(1);
+    stopping = TTL;
+    start(a.leaderLatch(TASK).drainWithin(DAY).fitness(fitness::get), 2);
+    start(b, 3);
+
+    fitness.set(0);
+    passUntil(() -> a.health().problems().toString().contains("its fitness is 0"));
+    fitness.set(1);
+    turns.pass(TTL);
+
+    assertRunning(2);
+  }
+
+  private void passUntil(BooleanSupplier condition) {
+    for (int i = 0; i < TTL.toSeconds() && !condition.getAsBoolean(); i++) {
+      turns.pass(SECOND);
+    }
+    assertThat(condition.getAsBoolean()).isTrue();
+  }
+
+  @Test
+  void aViewFromBeforeTheOwnEntryAdmitsNoMember() {
+    start(a, 2);
+    store.isFirstViewEmpty = true;
+
+    start(b, 3);
+
+    assertRunning(2);
+  }
+
+  @Test
+  void aLatchThatIsClosedWhileThePlaceMakesRoomNeverAsksItsFitness() {
+    start(a, 2);
+    AtomicInteger calls = new AtomicInteger();
+    QueuedLatch latch = (QueuedLatch) a.leaderLatch(TASK).fitness(calls::incrementAndGet);
+
+    latch.context().lane.execute(() -> ((QueuedLatch) latch.start()).closeAsync());
+    turns.pass(TTL);
+
+    assertThat(calls).hasValue(0);
+    assertThat(problems(a)).isEmpty();
   }
 
   @Test

@@ -30,6 +30,7 @@ class StepsTest extends TaskFixture {
   private final List<Lease> leases = new ArrayList<>();
   private final List<Long> begunAtMillis = new ArrayList<>();
   private final List<String> log = new ArrayList<>();
+  private final CompletableFuture<Void> isLaneBusy = new CompletableFuture<>();
   private SingletonTask task;
 
   private enum End {
@@ -259,8 +260,6 @@ class StepsTest extends TaskFixture {
     assertNoComplaint();
   }
 
-  private final CompletableFuture<Void> isLaneBusy = new CompletableFuture<>();
-
   private Duration endInStep(End how) throws Exception {
     turns.await(isLaneBusy);
     if (leases.size() == 1) {
@@ -281,6 +280,40 @@ class StepsTest extends TaskFixture {
           lane.execute(() -> turns.pass(Duration.ZERO));
         });
     turns.pass(MINUTE);
+  }
+
+  @Test
+  void aStepThatClosesItsClientHasBegunTheShutdownWhenThatCallReturns() {
+    start(
+        lease -> {
+          client.close();
+          log.add(client.health().status().name());
+          return DAY;
+        });
+
+    assertThat(log).containsExactly("CLOSED");
+  }
+
+  @Test
+  void aStepThatThrowsJustAfterItsLimitIsNotReportedTwice() {
+    start(
+        lease -> {
+          if (leases.size() > 1) {
+            return DAY;
+          }
+          turns.await(isLaneBusy);
+          throw new IOException("too late");
+        });
+    // The lane has decided that the step is late, and is held up while it reads the step's stack.
+    turns.onStackTrace =
+        () -> {
+          turns.onStackTrace = () -> {};
+          isLaneBusy.complete(null);
+          turns.settle();
+        };
+    turns.pass(MINUTE);
+
+    assertThat(events(TaskFailed.class)).hasSize(1);
   }
 
   @Test
