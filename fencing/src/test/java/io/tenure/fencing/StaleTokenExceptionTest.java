@@ -21,7 +21,8 @@ class StaleTokenExceptionTest {
             "token 14 is stale for resource 'accounts/42', which has already seen token 18: there"
                 + " is a newer holder, so writes with this token are refused. If this lease"
                 + " is still held, another lock, election or application may use the same"
-                + " resource name: rename one of them. If none does,"
+                + " resource name, even in another namespace: give one of them another name, or"
+                + " give its guard a table of its own. If none does,"
                 + " the store was replaced or has lost data, as the memory store does at every restart:"
                 + " see 'After a restore' in"
                 + " docs/guides/operations.md");
