@@ -77,6 +77,21 @@ public class MongoFenceFieldTest {
   }
 
   @Test
+  void eachWriteAsksForAMajorityAndThenWaitsForTheJournal() {
+    server.commands.clear();
+
+    fence.seal(OLD, eq(42));
+    debit(OLD);
+    fence.replace(OLD, eq(42), new Document());
+
+    assertThat(server.commands).filteredOn(command -> command.containsKey("explain")).hasSize(1);
+    BsonDocument write = BsonDocument.parse("{w: 'majority', j: true}");
+    BsonDocument flush = BsonDocument.parse("{w: 1, j: true}");
+    assertThat(server.commands.stream().skip(1).map(command -> command.get("writeConcern")))
+        .containsExactly(write, flush, write, flush, write, flush);
+  }
+
+  @Test
   void aSealReturnsTheFormerHoldersLastWriteAndRefusesItsNextOne() {
     fence.seal(OLD, eq(42));
     debit(OLD);
@@ -149,19 +164,6 @@ public class MongoFenceFieldTest {
     assertThatIllegalStateException()
         .isThrownBy(() -> fence.seal(NEW, eq(42)))
         .withMessageContaining("STRING");
-  }
-
-  @Test
-  void eachWriteIsOneCommandThatWaitsForAMajority() {
-    server.commands.clear();
-    fence.seal(NEW, eq(42));
-    debit(NEW);
-    fence.replace(NEW, eq(42), new Document());
-
-    assertThat(server.commands)
-        .extracting(command -> command.get("writeConcern"))
-        .hasSize(3)
-        .containsOnly(BsonDocument.parse("{w: 'majority', j: true}"));
   }
 
   @ParameterizedTest

@@ -20,6 +20,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import io.tenure.FencingToken;
+import io.tenure.fencing.MongoFenceField;
 import io.tenure.fencing.MongoFencingGuard;
 import io.tenure.fencing.StaleTokenException;
 import io.tenure.testkit.server.NeedsStore;
@@ -262,6 +263,21 @@ class MongoFencingGuardTest {
         .extracting(command -> command.get("writeConcern"))
         .containsExactly(
             BsonDocument.parse("{w: 'majority', j: true}"), null, BsonDocument.parse("{w: 1}"));
+  }
+
+  @Test
+  void onAReplicaSetTheFieldGuardAsksOnceAndThenWritesWithOneCommand() {
+    var documents = server.newDatabase().getCollection("documents");
+    documents.insertOne(new Document("_id", 42));
+    var fence = MongoFenceField.of(documents, "fence");
+    server.commands.clear();
+
+    fence.seal(OLD, new Document("_id", 42));
+    fence.seal(NEW, new Document("_id", 42));
+
+    assertThat(server.commands)
+        .extracting(BsonDocument::getFirstKey)
+        .containsExactly("explain", "findAndModify", "findAndModify");
   }
 
   @Test
