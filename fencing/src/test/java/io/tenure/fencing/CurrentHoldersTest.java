@@ -145,6 +145,20 @@ class CurrentHoldersTest {
   }
 
   @Test
+  void dropsWhatNoLaterClaimCanUse() throws Exception {
+    store.holds("a", 5);
+    confirm("a", 5);
+    now += 1;
+    refusal("forged", 6);
+    assertThat(holders.entriesInMemory()).isEqualTo(2);
+
+    now += Duration.ofSeconds(1).toNanos();
+    holders.confirm(new FencingClaim("other", "a", FencingToken.of(0, 5), OptionalLong.empty()));
+
+    assertThat(holders.entriesInMemory()).isOne();
+  }
+
+  @Test
   void aVerifierAsksTheStoreIfConfigured() {
     store.holds("b", 6);
     FencingVerifier verifier =

@@ -128,7 +128,7 @@ class FencingSamplesTest {
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     ExecutorService threads = Executors.newCachedThreadPool();
     server.setExecutor(threads);
-    FencingVerifier verifier = FencingVerifier.create();
+    FencingVerifier verifier = FencingVerifier.builder().marksInMemory().build();
     server
         .createContext("/accounts/42", this::debit)
         .getFilters()

@@ -3,6 +3,7 @@ package io.tenure.fencing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.tenure.FencingToken;
 import io.tenure.fencing.ClaimRefusedException.Reason;
@@ -25,7 +26,10 @@ class FencingVerifierTest {
   private static final String NAME = "accounts/42";
 
   private final FencingVerifier verifier =
-      FencingVerifier.builder().waitForOlderRequests(Duration.ofMinutes(10)).build();
+      FencingVerifier.builder()
+          .marksInMemory()
+          .waitForOlderRequests(Duration.ofMinutes(10))
+          .build();
   private final ExecutorService otherThreads = Executors.newCachedThreadPool();
   private final AtomicReference<Thread> waiter = new AtomicReference<>();
 
@@ -83,7 +87,7 @@ class FencingVerifierTest {
   @Test
   void closingAnAdmissionAgainDoesNotEndAnother() {
     FencingVerifier withShortTimeout =
-        FencingVerifier.builder().waitForOlderRequests(Duration.ZERO).build();
+        FencingVerifier.builder().marksInMemory().waitForOlderRequests(Duration.ZERO).build();
     AdmittedRequest one = withShortTimeout.admit(NAME, claim(5));
     AdmittedRequest another = withShortTimeout.admit(NAME, claim(5));
     one.close();
@@ -125,10 +129,14 @@ class FencingVerifierTest {
   @Test
   void theGreatestGenerationCanBeChosen() {
     FencingVerifier all =
-        FencingVerifier.builder().maxGeneration(FencingToken.MAX_GENERATION).maxWaiting(0).build();
+        FencingVerifier.builder()
+            .marksInMemory()
+            .maxGeneration(FencingToken.MAX_GENERATION)
+            .maxWaiting(0)
+            .build();
     all.admit(NAME, claim("a", FencingToken.of(FencingToken.MAX_GENERATION, 1))).close();
 
-    FencingVerifier none = FencingVerifier.builder().maxGeneration(0).build();
+    FencingVerifier none = FencingVerifier.builder().marksInMemory().maxGeneration(0).build();
     none.admit(NAME, claim("a", FencingToken.of(0, 1))).close();
     assertThatExceptionOfType(ClaimRefusedException.class)
         .isThrownBy(() -> none.admit(NAME, claim("a", FencingToken.of(1, 1))));
@@ -138,6 +146,7 @@ class FencingVerifierTest {
   void onlyALimitedNumberOfRequestsWaits() throws Exception {
     FencingVerifier one =
         FencingVerifier.builder()
+            .marksInMemory()
             .waitForOlderRequests(Duration.ofMinutes(10))
             .maxWaiting(1)
             .build();
@@ -214,6 +223,40 @@ class FencingVerifierTest {
             "\"},{\\\u00e9\ud83d\ude00", "o", FencingToken.of(0, 1), OptionalLong.empty());
     assertThat(refusal(hostile).problemJson())
         .contains("the claim is for '\\\"},{\\\\\\u00e9\\ud83d\\ude00', but");
+  }
+
+  @Test
+  void hasToBeToldHowItRecognizesAFormerHolderAfterARestart() {
+    assertThatIllegalStateException()
+        .isThrownBy(() -> FencingVerifier.builder().build())
+        .withMessageContainingAll("marksIn ", "confirmedBy", "marksInMemory");
+  }
+
+  @Test
+  void withStoredMarksANameIsInMemoryOnlyWhileItHasRequests() {
+    InMemoryFencingGuard stored = new InMemoryFencingGuard();
+    FencingVerifier forgetful =
+        FencingVerifier.builder()
+            .marksIn(
+                claim -> {
+                  stored.admit(claim.name(), claim.token());
+                  return Admission.APPLY;
+                })
+            .waitForOlderRequests(Duration.ZERO)
+            .build();
+
+    AdmittedRequest running = forgetful.admit(NAME, claim(5));
+    forgetful.admit(NAME, claim(5)).close();
+    assertThatExceptionOfType(ClaimRefusedException.class)
+        .isThrownBy(() -> forgetful.admit(NAME, claim(6)))
+        .withMessageContaining("have not ended");
+    running.close();
+    assertThat(forgetful.namesInMemory()).isZero();
+
+    assertThatExceptionOfType(ClaimRefusedException.class)
+        .isThrownBy(() -> forgetful.admit(NAME, claim(4)))
+        .withMessageContaining("stale");
+    assertThat(forgetful.namesInMemory()).isZero();
   }
 
   @Test

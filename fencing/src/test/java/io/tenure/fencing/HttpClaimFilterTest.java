@@ -40,7 +40,10 @@ class HttpClaimFilterTest {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     server.setExecutor(threads);
     FencingVerifier verifier =
-        FencingVerifier.builder().waitForOlderRequests(Duration.ofMinutes(10)).build();
+        FencingVerifier.builder()
+            .marksInMemory()
+            .waitForOlderRequests(Duration.ofMinutes(10))
+            .build();
     server
         .createContext("/accounts", this::handle)
         .getFilters()
@@ -181,7 +184,10 @@ class HttpClaimFilterTest {
 
   private void serveStuck(HttpHandler handler) {
     FencingVerifier verifier =
-        FencingVerifier.builder().waitForOlderRequests(Duration.ofSeconds(20)).build();
+        FencingVerifier.builder()
+            .marksInMemory()
+            .waitForOlderRequests(Duration.ofSeconds(20))
+            .build();
     server.removeContext("/accounts");
     server
         .createContext("/accounts", handler)

@@ -71,7 +71,7 @@ class SharedTokenTest {
   @Test
   void atAReceiverOfClaimsAnOlderSharedTokenIsRefusedByANewerExclusiveOneOnly()
       throws SQLException {
-    FencingVerifier verifier = FencingVerifier.create();
+    FencingVerifier verifier = FencingVerifier.builder().marksInMemory().build();
     followsTheRule(
         token -> {
           try {
@@ -149,7 +149,7 @@ class SharedTokenTest {
   @Test
   void requestsOfSharedLeasesRunConcurrentlyButNotWithAnExclusiveOne() {
     FencingVerifier verifier =
-        FencingVerifier.builder().waitForOlderRequests(Duration.ZERO).build();
+        FencingVerifier.builder().marksInMemory().waitForOlderRequests(Duration.ZERO).build();
     AdmittedRequest newer = verifier.admit(NAME, claim(shared(4)));
     AdmittedRequest older = verifier.admit(NAME, claim(shared(2)));
 

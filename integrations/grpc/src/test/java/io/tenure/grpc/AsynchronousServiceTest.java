@@ -41,7 +41,7 @@ class AsynchronousServiceTest {
   private void serve(Duration wait) throws Exception {
     accounts =
         new ClaimedService(
-            FencingVerifier.builder().waitForOlderRequests(wait).build(),
+            FencingVerifier.builder().marksInMemory().waitForOlderRequests(wait).build(),
             ServerServiceDefinition.builder("accounts")
                 .addMethod(DEBIT, ServerCalls.asyncUnaryCall(this::debit))
                 .addMethod(IMPORT, ServerCalls.asyncClientStreamingCall(this::receive))

@@ -44,7 +44,11 @@ class GrpcClaimInterceptorTest {
 
   @BeforeEach
   void start() throws IOException {
-    serve(FencingVerifier.builder().waitForOlderRequests(Duration.ofMinutes(10)).build());
+    serve(
+        FencingVerifier.builder()
+            .marksInMemory()
+            .waitForOlderRequests(Duration.ofMinutes(10))
+            .build());
   }
 
   @AfterEach
@@ -138,7 +142,11 @@ class GrpcClaimInterceptorTest {
   @Test
   void aCallWhoseRequestNeverEndsIsMadeToFailByANewerToken() throws Exception {
     stop();
-    serve(FencingVerifier.builder().waitForOlderRequests(Duration.ofSeconds(20)).build());
+    serve(
+        FencingVerifier.builder()
+            .marksInMemory()
+            .waitForOlderRequests(Duration.ofSeconds(20))
+            .build());
     ClaimedService.Unread stuck = accounts.open(DEBIT, "half", claim("a", 1));
     stuck.call().request(1); // and never ends the request
     assertThat(admitted.await(20, TimeUnit.SECONDS)).isTrue();

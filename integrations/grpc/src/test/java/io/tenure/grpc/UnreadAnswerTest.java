@@ -39,7 +39,10 @@ class UnreadAnswerTest {
   void start() throws Exception {
     accounts =
         new ClaimedService(
-            FencingVerifier.builder().waitForOlderRequests(Duration.ofSeconds(20)).build(),
+            FencingVerifier.builder()
+                .marksInMemory()
+                .waitForOlderRequests(Duration.ofSeconds(20))
+                .build(),
             ServerServiceDefinition.builder("accounts")
                 .addMethod(DEBIT, ServerCalls.asyncUnaryCall(this::debit))
                 .addMethod(LIST, ServerCalls.asyncServerStreamingCall(this::list))

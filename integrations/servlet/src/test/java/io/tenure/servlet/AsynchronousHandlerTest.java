@@ -36,7 +36,7 @@ class AsynchronousHandlerTest {
   private void serve(Duration wait) throws Exception {
     accounts =
         new ClaimedServlet(
-            FencingVerifier.builder().waitForOlderRequests(wait).build(),
+            FencingVerifier.builder().marksInMemory().waitForOlderRequests(wait).build(),
             new Accounts(),
             EnumSet.of(DispatcherType.REQUEST, DispatcherType.ASYNC, DispatcherType.ERROR));
   }

@@ -38,7 +38,11 @@ class ServletClaimFilterTest {
 
   @BeforeEach
   void start() throws Exception {
-    serve(FencingVerifier.builder().waitForOlderRequests(Duration.ofMinutes(10)).build());
+    serve(
+        FencingVerifier.builder()
+            .marksInMemory()
+            .waitForOlderRequests(Duration.ofMinutes(10))
+            .build());
   }
 
   @AfterEach
@@ -110,7 +114,11 @@ class ServletClaimFilterTest {
   @Test
   void aRequestThatNeverEndsIsMadeToFailByANewerToken() throws Exception {
     accounts.close();
-    serve(FencingVerifier.builder().waitForOlderRequests(Duration.ofSeconds(20)).build());
+    serve(
+        FencingVerifier.builder()
+            .marksInMemory()
+            .waitForOlderRequests(Duration.ofSeconds(20))
+            .build());
     try (Socket stuck = accounts.open("half", 100, claim("a", 1))) {
       assertThat(began.await(20, TimeUnit.SECONDS)).isTrue();
 

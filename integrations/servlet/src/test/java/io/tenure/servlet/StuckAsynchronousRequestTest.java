@@ -42,7 +42,10 @@ class StuckAsynchronousRequestTest {
   void start() throws Exception {
     accounts =
         new ClaimedServlet(
-            FencingVerifier.builder().waitForOlderRequests(Duration.ofSeconds(20)).build(),
+            FencingVerifier.builder()
+                .marksInMemory()
+                .waitForOlderRequests(Duration.ofSeconds(20))
+                .build(),
             new Accounts());
   }
 
