@@ -9,6 +9,7 @@ import io.tenure.FencingToken;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -16,6 +17,13 @@ class H2FencingTest extends JdbcFencingContract {
   @Override
   DatabaseServer startServer() {
     return new H2Server();
+  }
+
+  @Nested
+  class Marks extends RollbackMarksGroup {
+    Marks() {
+      super(H2FencingTest.this);
+    }
   }
 
   @Test

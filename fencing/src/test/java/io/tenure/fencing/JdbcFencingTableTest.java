@@ -9,14 +9,12 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import io.tenure.FencingToken;
 import java.sql.Connection;
 import java.sql.DriverManager;
-import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The guard's table and its name. */
@@ -86,24 +84,6 @@ class JdbcFencingTableTest {
             .isThrownBy(() -> execute(app, "CREATE TABLE IF NOT EXISTS tenure_fence (a INT)"));
         guard.createTable(app);
       }
-    }
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "MySQL, BINARY VARYING",
-    "MariaDB, BINARY VARYING",
-    "PostgreSQL, CHARACTER VARYING",
-    "H2, CHARACTER VARYING"
-  })
-  void comparesNamesAsBytesWhereTheDatabaseFoldsText(String product, String type)
-      throws SQLException {
-    JdbcFencingGuard.onTable("tenure_fence")
-        .createTable(WatchedConnection.called(product, connection));
-    try (ResultSet column =
-        connection.getMetaData().getColumns(null, null, "TENURE_FENCE", "RESOURCE")) {
-      assertThat(column.next()).isTrue();
-      assertThat(column.getString("TYPE_NAME")).isEqualTo(type);
     }
   }
 

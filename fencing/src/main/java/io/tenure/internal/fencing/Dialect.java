@@ -30,6 +30,14 @@ public enum Dialect {
     };
   }
 
+  /**
+   * Tells whether the database can end a transaction in the middle of the work, and silently begin
+   * the next. It commits for DDL and TRUNCATE, and rolls back after a deadlock.
+   */
+  public boolean endsTransactionsSilently() {
+    return this == MYSQL || this == H2;
+  }
+
   /** Marks a query so that Pgpool-II does not send it to a standby. */
   public String toPrimary(String query) {
     return this == POSTGRESQL ? "/*NO LOAD BALANCE*/ " + query : query;

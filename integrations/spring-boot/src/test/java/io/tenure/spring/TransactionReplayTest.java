@@ -1,18 +1,15 @@
 package io.tenure.spring;
 
-import static io.tenure.internal.testkit.Logs.logOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.fencing.FenceColumn;
 import io.tenure.fencing.GuardedDatabase;
-import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.internal.fencing.TransactionReplay;
-import io.tenure.spi.ClientLog;
-import io.tenure.testkit.Eventually;
-import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
@@ -21,16 +18,15 @@ import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import javax.sql.DataSource;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -40,7 +36,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 /** The SQL guards on connections whose driver may repeat a transaction. */
 @NeedsStore("mariadb")
 class TransactionReplayTest {
-  private static final String WARNING = "transactionReplay is on";
+  private static final String REFUSAL = "transactionReplay is on";
 
   private static StoreServer server;
 
@@ -68,49 +64,45 @@ class TransactionReplayTest {
         .execute("DROP TABLE IF EXISTS tenure_fence, account");
   }
 
-  /** Uses two guards of one kind. It is a program, because a process gets only one warning. */
-  static final class Program {
-    private Program() {}
+  @ParameterizedTest
+  @CsvSource({"true, true", "1, true", "false, false"})
+  void eachGuardRefusesTheSettingWithoutShowingTheUrl(String replays, boolean isRefused) {
+    dropTables();
+    HikariDataSource pool = pool(server.url(), replays);
+    new JdbcTemplate(pool).execute("CREATE TABLE account (id INT, fence BIGINT)");
+    new ApplicationContextRunner()
+        .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
+        .withPropertyValues("tenure.store=memory:", "tenure.lease-ttl=5m")
+        .withBean(HikariDataSource.class, () -> pool)
+        .withBean(DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(pool))
+        .withBean(Accounts.class)
+        .run(
+            context -> {
+              Lease lease = context.getBean(CoordinationClient.class).lock("other").acquire();
+              List<ThrowingCallable> uses =
+                  List.of(
+                      context.getBean(Accounts.class)::write,
+                      () -> GuardedDatabase.using(pool).run(lease, tx -> {}),
+                      () -> sealColumn(pool, lease));
 
-    public static void main(String... args) throws Exception {
-      try (HikariDataSource pool = pool(args[0], args[2]);
-          var client =
-              CoordinationClient.builder(InMemoryBackend.create())
-                  .leaseTtl(Duration.ofMinutes(10))
-                  .build();
-          Lease lease = client.lock("accounts").acquire()) {
-        new JdbcTemplate(pool).execute("CREATE TABLE account (id INT, fence BIGINT)");
-        use(args[1], pool, lease);
-        use(args[1], pool, lease);
-      }
-      ClientLog.flush(Eventually.BOUND.toNanos());
-    }
-
-    private static void use(String guard, DataSource pool, Lease lease) throws SQLException {
-      if (guard.equals("GuardedDatabase")) {
-        GuardedDatabase.using(pool).createTable().run(lease, tx -> {});
-        return;
-      }
-      try (Connection connection = pool.getConnection()) {
-        FenceColumn.of("account", "fence")
-            .seal(connection, lease.token(), FenceColumn.part("id = ?", 42));
-      }
-    }
+              for (ThrowingCallable use : uses) {
+                if (isRefused) {
+                  assertThatIllegalStateException()
+                      .isThrownBy(use)
+                      .withMessageContaining(REFUSAL)
+                      .withMessageNotContaining("jdbc:");
+                } else {
+                  assertThatNoException().isThrownBy(use);
+                }
+              }
+              lease.close();
+            });
   }
 
-  @ParameterizedTest
-  @CsvSource({"GuardedDatabase, true, 1", "FenceColumn, 1, 1", "GuardedDatabase, false, 0"})
-  void aProcessIsWarnedOnceWithoutItsUrl(String guard, String replays, int warnings)
-      throws InterruptedException {
-    dropTables();
-    List<String> command =
-        ChildProgram.command(List.of(), Program.class, List.of(server.url(), guard, replays));
-    try (var program = ChildProgram.start(new ProcessBuilder(command).redirectErrorStream(true))) {
-      assertThat(program.exitCode()).as(program::output).isZero();
-
-      assertThat(program.output().lines().filter(line -> line.contains(WARNING)))
-          .hasSize(warnings)
-          .allSatisfy(line -> assertThat(line).contains("WARN").doesNotContain("jdbc:"));
+  private static void sealColumn(DataSource pool, Lease lease) throws SQLException {
+    try (Connection connection = pool.getConnection()) {
+      FenceColumn.of("account", "fence")
+          .seal(connection, lease.token(), FenceColumn.part("id = ?", 42));
     }
   }
 
@@ -145,28 +137,5 @@ class TransactionReplayTest {
   static class Accounts {
     @WithLock(name = "accounts", waitFor = "5m", fenced = true)
     public void write() {}
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void springsGuardAlsoListsTheSettingInTheHealth(boolean replays) {
-    dropTables();
-    HikariDataSource pool = pool(server.url(), String.valueOf(replays));
-    new ApplicationContextRunner()
-        .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
-        .withPropertyValues("tenure.store=memory:", "tenure.lease-ttl=5m")
-        .withBean(HikariDataSource.class, () -> pool)
-        .withBean(DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(pool))
-        .withBean(Accounts.class)
-        .run(
-            context -> {
-              String log = logOf(context.getBean(Accounts.class)::write);
-
-              assertThat(log.lines().filter(line -> line.contains(WARNING)))
-                  .hasSizeLessThanOrEqualTo(1);
-              assertThat(context.getBean(CoordinationClient.class).health().problems())
-                  .filteredOn(problem -> problem.contains(WARNING))
-                  .hasSize(replays ? 1 : 0);
-            });
   }
 }

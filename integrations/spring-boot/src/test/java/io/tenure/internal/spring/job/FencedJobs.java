@@ -3,6 +3,8 @@ package io.tenure.internal.spring.job;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.atomikos.icatch.jta.UserTransactionManager;
+import com.atomikos.jdbc.AtomikosDataSourceBean;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.JobRun;
@@ -12,23 +14,35 @@ import io.tenure.Subscription;
 import io.tenure.spring.LeaderScheduled;
 import io.tenure.spring.TenureAutoConfiguration;
 import io.tenure.testkit.Eventually;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
 import javax.sql.DataSource;
+import javax.sql.XADataSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
+import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
+import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.jta.JtaTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Builds applications with one fenced job, and runs it. */
 final class FencedJobs {
@@ -104,6 +118,52 @@ final class FencedJobs {
         .withBean(
             "main", PlatformTransactionManager.class, () -> manager, bean -> bean.setPrimary(true))
         .withBean(job);
+  }
+
+  /** Returns a factory without entities, which the caller has to destroy. */
+  static LocalContainerEntityManagerFactoryBean hibernate(
+      DataSource source, Map<String, String> settings) {
+    var factory = new LocalContainerEntityManagerFactoryBean();
+    factory.setDataSource(source);
+    factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+    factory.setManagedTypes(PersistenceManagedTypes.of(List.of(), List.of()));
+    factory.setJpaPropertyMap(settings);
+    factory.afterPropertiesSet();
+    return factory;
+  }
+
+  static void underJta(
+      XADataSource database, Path log, BiConsumer<JtaTransactionManager, DataSource> test) {
+    System.setProperty("com.atomikos.icatch.log_base_dir", log.toString());
+    AtomikosDataSourceBean pool = new AtomikosDataSourceBean();
+    pool.setUniqueResourceName("invoices");
+    pool.setXaDataSource(database);
+    pool.setPoolSize(3);
+    UserTransactionManager transactions = new UserTransactionManager();
+    JtaTransactionManager jta = new JtaTransactionManager(transactions, transactions);
+    jta.setDefaultTimeout(300);
+    try {
+      test.accept(jta, pool);
+    } finally {
+      pool.close();
+      transactions.close();
+    }
+  }
+
+  static TransactionTemplate separate(PlatformTransactionManager manager) {
+    var template = new TransactionTemplate(manager);
+    template.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+    return template;
+  }
+
+  static void beforeCommit(Runnable listener) {
+    TransactionSynchronizationManager.registerSynchronization(
+        new TransactionSynchronization() {
+          @Override
+          public void beforeCommit(boolean readOnly) {
+            listener.run();
+          }
+        });
   }
 
   /** Adds the transaction manager {@code billing} for a second database. */

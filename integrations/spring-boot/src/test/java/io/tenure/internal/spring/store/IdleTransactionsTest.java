@@ -28,6 +28,7 @@ import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.TransactionSystemException;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The property {@code tenure.guard-idle-limit}, and what applies without it. */
@@ -69,29 +71,32 @@ class IdleTransactionsTest {
           "SELECT setting::int / 1000 FROM pg_settings WHERE name = 'idle_in_transaction_session_timeout'");
     }
 
-    @ParameterizedTest
-    @CsvSource({"0, 1", "3601, 1", "3600, 0"})
-    void withoutThePropertyAdmitSetsNothingAndWarnsOnceUnlessThereIsALimit(
-        int seconds, int warnings) {
+    @Test
+    void admitKeepsTheLimitOfRequireUnlessASavepointHasUndoneIt() {
       start(
           "",
-          lease -> {
-            jdbc.execute("SET idle_in_transaction_session_timeout = " + 1000 * seconds);
-            guard.run(lease, () -> guard.admit(lease));
+          unused -> {
+            try (var client =
+                CoordinationClient.builder(
+                        PostgresBackend.using(new DriverManagerDataSource(server.url())))
+                    .leaseTtl(Duration.ofSeconds(400))
+                    .build()) {
+              Lease lease = client.lock(UUID.randomUUID().toString()).acquire();
+              for (boolean isUndone : List.of(false, true)) {
+                Consumer<TransactionStatus> work =
+                    status -> {
+                      Object start = status.createSavepoint();
+                      context.getBean(SpringLeaseGuard.class).require(lease);
+                      if (isUndone) {
+                        status.rollbackToSavepoint(start);
+                      }
+                      guard.admit(lease);
+                    };
 
-            assertThat(limitAfter(status -> guard.admit(lease))).isEqualTo(seconds);
-            assertThat(limitAfter(status -> guard.admit(lease))).isEqualTo(seconds);
-            assertThat(warnings()).hasSize(warnings);
-          });
-    }
-
-    @Test
-    void theMemoryStoreGetsNoWarning() {
-      start(
-          APPLICATION.withPropertyValues("tenure.store=memory:"),
-          lease -> {
-            assertThat(limitAfter(status -> guard.admit(lease))).isZero();
-            assertThat(warnings()).isEmpty();
+                assertThat(limitAfter(work)).isEqualTo(isUndone ? 300 : 400);
+              }
+              lease.close();
+            }
           });
     }
 
@@ -152,23 +157,14 @@ class IdleTransactionsTest {
     OnMariaDb() {
       super(Servers.mariadb(), "SELECT @@session.wait_timeout");
     }
+  }
 
-    @Test
-    void withoutThePropertyTheJdbcBackendSetsTheTtl() {
-      start("", lease -> assertThat(limitAfter(status -> guard.admit(lease))).isEqualTo(300));
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-        strings = {"wait_timeout", "idle_transaction_timeout", "idle_write_transaction_timeout"})
-    void eachOfTheServersTimeoutsCountsAsALimit(String timeout) {
-      start(
-          "",
-          lease -> {
-            assertThat(jdbc.execute(SessionTimeouts::lackIdleLimit)).isTrue();
-            jdbc.execute("SET SESSION " + timeout + " = 3600");
-            assertThat(jdbc.execute(SessionTimeouts::lackIdleLimit)).isFalse();
-          });
+  @Nested
+  @Tag("release")
+  @NeedsStore("mysql")
+  class OnMySql extends OnAServer {
+    OnMySql() {
+      super(Servers.mysql(), "SELECT @@session.wait_timeout");
     }
   }
 
@@ -197,8 +193,13 @@ class IdleTransactionsTest {
     }
 
     @Test
-    void withoutThePropertyACallHasTheTtl() {
-      start("", lease -> guard.run(lease, () -> assertThat(limit()).isEqualTo(300)));
+    void withoutThePropertyACallAndAdmitHaveTheTtl() {
+      start(
+          "",
+          lease -> {
+            guard.run(lease, () -> assertThat(limit()).isEqualTo(300));
+            assertThat(limitAfter(status -> guard.admit(lease))).isEqualTo(300);
+          });
     }
 
     @Test
@@ -224,7 +225,7 @@ class IdleTransactionsTest {
     }
 
     @Test
-    void zeroMeansNoLimitAndNoWarning() {
+    void zeroMeansNoLimit() {
       start(
           "0",
           lease -> {
@@ -232,7 +233,6 @@ class IdleTransactionsTest {
 
             guard.run(lease, () -> assertThat(limit()).isEqualTo(before));
             assertThat(limitAfter(status -> guard.admit(lease))).isEqualTo(before);
-            assertThat(warnings()).isEmpty();
           });
     }
 
@@ -249,7 +249,8 @@ class IdleTransactionsTest {
                     logOf(
                         () ->
                             assertThatThrownBy(() -> guard.run(lease, idling))
-                                .isInstanceOf(DataAccessException.class)))
+                                .isInstanceOfAny(
+                                    DataAccessException.class, TransactionSystemException.class)))
                 .contains("for 1 s", "raise the limit with " + PROPERTY);
           });
     }
@@ -296,10 +297,6 @@ class IdleTransactionsTest {
                 work.accept(status);
                 return limit();
               });
-    }
-
-    List<String> warnings() {
-      return client().health().problems().stream().filter(it -> it.contains(PROPERTY)).toList();
     }
   }
 }

@@ -1,4 +1,4 @@
-package io.tenure.internal.spring.lock;
+package io.tenure.internal.spring;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,10 +7,10 @@ import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** Finds the sessions of Hibernate that a transaction or open-in-view has bound to a thread. */
-final class BoundSessions {
+public final class BoundSessions {
   private BoundSessions() {}
 
-  static List<SessionImplementor> ofThisThread() {
+  public static List<SessionImplementor> ofThisThread() {
     List<SessionImplementor> sessions = new ArrayList<>();
     for (Object resource : TransactionSynchronizationManager.getResourceMap().values()) {
       if (resource instanceof EntityManagerHolder holder
