@@ -48,6 +48,7 @@ class RestoreTest {
     client =
         CoordinationClient.builder(EtcdBackend.connect(files.server().url()))
             .leaseTtl(TTL)
+            .safetyMargin(Duration.ofMillis(200))
             .renewEvery(Duration.ofMillis(500))
             .onEvent(events::add)
             .build();

@@ -8,6 +8,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.Test;
@@ -19,6 +20,7 @@ class ClosedFrameworkTest extends StoreTest {
     return closeLater(
         CoordinationClient.builder(ZooKeeperBackend.builder(framework).tickTime(TICK).build())
             .leaseTtl(LONG_TIMEOUT)
+            .safetyMargin(Duration.ofMillis(200))
             .build());
   }
 

@@ -34,6 +34,7 @@ class OwnerlessNodesTest extends StoreTest {
         CoordinationClient.builder(
                 ZooKeeperBackend.builder(server.connectString()).tickTime(TICK).build())
             .leaseTtl(ttl())
+            .safetyMargin(Duration.ofMillis(200))
             .build());
   }
 

@@ -38,6 +38,7 @@ class RefusedRemovalTest extends StoreTest {
         CoordinationClient.builder(
                 ZooKeeperBackend.builder(server.connectString()).tickTime(TICK).build())
             .leaseTtl(LONG_TIMEOUT)
+            .safetyMargin(Duration.ofMillis(200))
             .renewEvery(Duration.ofMillis(500))
             .safetyMargin(Duration.ofMillis(500))
             .build());

@@ -6,6 +6,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.testkit.Eventually;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -47,6 +48,7 @@ class ReplacedCredentialsTest extends StoreTest {
                     .tickTime(TICK)
                     .build())
             .leaseTtl(LONG_TIMEOUT)
+            .safetyMargin(Duration.ofMillis(200))
             .build());
   }
 

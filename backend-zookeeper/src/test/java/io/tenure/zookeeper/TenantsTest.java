@@ -10,6 +10,7 @@ import io.tenure.Lease;
 import io.tenure.testkit.Eventually;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -71,6 +72,7 @@ class TenantsTest extends StoreTest {
                     .build())
             .namespace(team)
             .leaseTtl(ttl())
+            .safetyMargin(Duration.ofMillis(200))
             .build());
   }
 

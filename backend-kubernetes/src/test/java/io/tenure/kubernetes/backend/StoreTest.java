@@ -74,6 +74,7 @@ abstract class StoreTest {
     return CoordinationClient.builder(backend.named(name).build())
         .candidate(candidate)
         .leaseTtl(LONG_TTL)
+        .safetyMargin(Duration.ofMillis(200))
         .requestTimeout(Eventually.BOUND);
   }
 

@@ -122,6 +122,7 @@ public abstract class ClusterContract {
             .candidate(candidate)
             .leaseTtl(fixture.patientTtl())
             .renewEvery(fixture.renewEvery())
+            .safetyMargin(fixture.safetyMargin())
             .onEvent(events));
   }
 

@@ -36,6 +36,7 @@ class LeaseLockTest {
   private final CoordinationClient client =
       CoordinationClient.builder(faults)
           .leaseTtl(Duration.ofMinutes(5))
+          .safetyMargin(Duration.ofMillis(200))
           .renewEvery(ofMillis(100))
           .requestTimeout(Duration.ofMinutes(1))
           .build();
@@ -110,7 +111,11 @@ class LeaseLockTest {
   @Test
   void theEntryOfACallThatGaveUpDoesNotRefuseTheNextCall() throws InterruptedException {
     HeldCall removal = faults.next(StoreCall.REMOVE).holdCall();
-    try (var other = CoordinationClient.builder(store).leaseTtl(Duration.ofMinutes(5)).build()) {
+    try (var other =
+        CoordinationClient.builder(store)
+            .leaseTtl(Duration.ofMinutes(5))
+            .safetyMargin(Duration.ofMillis(200))
+            .build()) {
       other.lock("a").acquire();
       assertThat(lock.tryLock(200, MILLISECONDS)).isFalse();
     }

@@ -19,7 +19,10 @@ final class Replicas implements AutoCloseable {
   }
 
   CoordinationClient join(Backend backend, UnaryOperator<ClientBuilder> settings) {
-    ClientBuilder builder = CoordinationClient.builder(backend).leaseTtl(Duration.ofMinutes(5));
+    ClientBuilder builder =
+        CoordinationClient.builder(backend)
+            .leaseTtl(Duration.ofMinutes(5))
+            .safetyMargin(Duration.ofMillis(200));
     CoordinationClient client = settings.apply(builder).build();
     clients.add(client);
     return client;

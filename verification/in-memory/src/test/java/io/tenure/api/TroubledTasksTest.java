@@ -46,8 +46,7 @@ final class TroubledTasksTest {
   @Test
   void aShardThatComesBackWaitsForItsFormerRun() {
     // Work that has outlasted its drain keeps its entry for at least the safety margin.
-    CoordinationClient owner =
-        replicas.join(replicas.store, builder -> builder.safetyMargin(Duration.ofMillis(100)));
+    CoordinationClient owner = replicas.join();
     Semaphore mayReturn = new Semaphore(0);
     AtomicIntegerArray starts = new AtomicIntegerArray(2);
     SingletonTask.startShards(

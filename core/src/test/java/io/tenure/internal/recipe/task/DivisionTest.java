@@ -11,8 +11,11 @@ import io.tenure.SingletonTask;
 import io.tenure.internal.queue.InternalClient;
 import io.tenure.internal.recipe.election.QueuedLatch;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -31,7 +34,9 @@ class DivisionTest extends TaskFixture {
   /** For each work in progress, its replica's number of shards. */
   private final List<Integer> running = new ArrayList<>();
 
-  private Duration stopping = Duration.ofSeconds(3);
+  /** How long the next works take to stop, instead of three seconds. */
+  private final Queue<Duration> stops = new ArrayDeque<>();
+
   private int starts;
   private int overlaps;
 
@@ -60,7 +65,7 @@ class DivisionTest extends TaskFixture {
     try {
       turns.sleep(DAY);
     } finally {
-      turns.hang(stopping);
+      turns.hang(Objects.requireNonNullElse(stops.poll(), Duration.ofSeconds(3)));
       running.remove(Integer.valueOf(shards));
     }
   }
@@ -213,7 +218,7 @@ class DivisionTest extends TaskFixture {
     start(c, 3);
     long place = place(b).revision().orElseThrow();
     int before = starts;
-    store.answersOfWatches = view -> turns.schedule(view, SECOND.toNanos());
+    store.answersOfWatches = view -> turns.schedule(view, 10 * SECOND.toNanos());
 
     store.endSessionAt(
         IntStream.range(0, store.entries().size())
@@ -258,7 +263,7 @@ class DivisionTest extends TaskFixture {
   @Test
   void aReplicaThatRecoversWhileItsShardsStopKeepsItsPlace() {
     AtomicInteger fitness = new AtomicInteger(1);
-    stopping = TTL;
+    stops.addAll(List.of(TTL, TTL));
     start(a.leaderLatch(TASK).drainWithin(DAY).fitness(fitness::get), 2);
     start(b, 3);
 
@@ -268,6 +273,23 @@ class DivisionTest extends TaskFixture {
     turns.pass(TTL);
 
     assertRunning(2);
+  }
+
+  @Test
+  void aReplicaThatIsUnfitAgainWaitsForTheShardThatItHasRestartedMeanwhile() {
+    AtomicInteger fitness = new AtomicInteger(1);
+    stops.addAll(List.of(SECOND, TTL, TTL.multipliedBy(2)));
+    start(a.leaderLatch(TASK).drainWithin(DAY).fitness(fitness::get), 2);
+    start(b, 3);
+
+    fitness.set(0);
+    passUntil(() -> running.size() == 1);
+    fitness.set(1);
+    passUntil(() -> running.size() == 2);
+    fitness.set(0);
+    turns.pass(TTL.multipliedBy(3));
+
+    assertRunning(3);
   }
 
   private void passUntil(BooleanSupplier condition) {
