@@ -32,6 +32,7 @@ class SidecarTest {
               .namespace("shop")
               .candidate("billing-1")
               .leaseTtl(Duration.ofHours(1))
+              .safetyMargin(Duration.ofMillis(200))
               .crashDirectory(Path.of(args[1]))
               .build();
       try (Lease lease = client.lock("accounts").acquire()) {
@@ -59,6 +60,7 @@ class SidecarTest {
             CoordinationClient.builder(StoreKind.ETCD.connect(server.address()))
                 .namespace("shop")
                 .leaseTtl(Duration.ofMinutes(2))
+                .safetyMargin(Duration.ofMillis(200))
                 .build()) {
       assertThat(application.line()).isEqualTo("holding accounts");
       eventually(() -> assertThat(CommandProcess.err(output)).contains("connected to the store"));

@@ -37,7 +37,10 @@ class GuardedCallTest {
   private final AnnotationConfigApplicationContext context =
       new AnnotationConfigApplicationContext();
   private final CoordinationClient client =
-      CoordinationClient.builder(InMemoryBackend.create()).leaseTtl(Duration.ofMinutes(10)).build();
+      CoordinationClient.builder(InMemoryBackend.create())
+          .leaseTtl(Duration.ofMinutes(10))
+          .safetyMargin(Duration.ofMillis(200))
+          .build();
   private Lease lease;
 
   private static EmbeddedDatabase database() {

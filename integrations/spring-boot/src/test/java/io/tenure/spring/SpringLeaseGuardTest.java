@@ -66,7 +66,8 @@ class SpringLeaseGuardTest {
   private static ApplicationContextRunner application(DataSource source) {
     return new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
-        .withPropertyValues("tenure.lease-ttl=10m", "tenure.request-timeout=50s")
+        .withPropertyValues(
+            "tenure.lease-ttl=10m", "tenure.safety-margin=200ms", "tenure.request-timeout=50s")
         .withBean(DataSource.class, () -> source)
         .withBean(JdbcTemplate.class, () -> new JdbcTemplate(source));
   }
