@@ -146,7 +146,10 @@ abstract class MongoApplications {
         .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
         .withUserConfiguration(FencedJobs.Transactions.class)
         .withPropertyValues(
-            "tenure.store=memory:", "tenure.lease-ttl=5m", "tenure.renew-every=50ms")
+            "tenure.store=memory:",
+            "tenure.lease-ttl=5m",
+            "tenure.safety-margin=200ms",
+            "tenure.renew-every=50ms")
         .withBean(MongoDatabaseFactory.class, () -> database)
         .withBean(
             "mongo",
