@@ -33,7 +33,6 @@ final class Handover implements AutoCloseable {
   private final CoordinationClient client =
       CoordinationClient.builder(backend)
           .leaseTtl(Duration.ofMinutes(10))
-          .safetyMargin(Duration.ofMillis(200))
           .renewEvery(Duration.ofMillis(50))
           .build();
   private final ExecutorService threads = Executors.newCachedThreadPool();

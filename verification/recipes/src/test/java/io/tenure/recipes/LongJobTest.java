@@ -23,7 +23,10 @@ class LongJobTest {
   private static final Duration LONG = Duration.ofMinutes(10);
 
   private final CoordinationClient client =
-      CoordinationClient.builder(InMemoryBackend.create()).leaseTtl(LONG).build();
+      CoordinationClient.builder(InMemoryBackend.create())
+          .leaseTtl(LONG)
+          .safetyMargin(Duration.ofMillis(200))
+          .build();
   private Replica replica;
   private Lease lease;
 
