@@ -7,6 +7,7 @@ import io.tenure.LossPolicy;
 import io.tenure.internal.session.ScriptedStore;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
+import io.tenure.spi.QueueView;
 import io.tenure.spi.StoreException.Outcome;
 import java.util.List;
 import java.util.Optional;
@@ -41,28 +42,28 @@ class ContenderTest extends ContenderFixture {
   }
 
   @Test
-  void ofSeveralAheadTheLastIsWatchedAndTheQueueIsReadWhenItDeparts() {
+  void ofSeveralAheadOneIsWatchedAndTheQueueIsReadWhenItDeparts() {
     enterBehind(91, 92);
     assertThat(store.watched())
         .as("the queue is read before the grant, so the own entry is not watched yet")
-        .containsExactly("92@7");
+        .containsExactly("91@7");
 
-    store.watch(92).departs();
+    store.watch(91).departs();
     assertThat(reports).isEmpty();
     assertThat(store.asked()).containsExactly("read");
 
-    store.read(8, 91, 1, 95);
+    store.read(8, 92, 1, 95);
     assertThat(reports).isEmpty();
-    assertThat(store.watched()).containsExactlyInAnyOrder("91@8", "1@8");
+    assertThat(store.watched()).containsExactlyInAnyOrder("92@8", "1@8");
 
-    store.watch(91).departs();
+    store.watch(92).departs();
     assertThat(reports).containsExactly("granted 1");
   }
 
   @Test
   void aReadThatShowsNoEntryAheadIsTheGrant() {
     enterBehind(91, 92);
-    store.watch(92).departs();
+    store.watch(91).departs();
 
     store.read(8, 1, 95);
 
@@ -97,7 +98,7 @@ class ContenderTest extends ContenderFixture {
   @Test
   void aReadIsNoGrantOnceTheSessionIsOver() {
     enterBehind(91, 92);
-    store.watch(92).departs();
+    store.watch(91).departs();
 
     script.time.pause(Script.USABLE);
     store.read(8, 1);
@@ -109,7 +110,7 @@ class ContenderTest extends ContenderFixture {
   @Test
   void aDepartureIsNoReasonToReadOnceTheSessionIsOver() {
     enterBehind(91, 92);
-    ScriptedStore.Watch blocker = store.watch(92);
+    ScriptedStore.Watch blocker = store.watch(91);
 
     script.time.pause(Script.USABLE);
     blocker.departs();
@@ -178,6 +179,7 @@ class ContenderTest extends ContenderFixture {
     assertThat(store.watched()).containsExactlyInAnyOrder("1@7", "91@7", "92@7");
 
     store.watch(91).departs();
+    store.take("read").complete(new QueueView(List.of(permit(92), permit(1)), 8));
     assertThat(reports).containsExactly("granted 1");
     script.time.pass(Script.RENEW_EVERY);
 

@@ -66,8 +66,41 @@ class EntryGroupTest {
     assertThat(store.watched()).containsExactlyInAnyOrder("1@7", "2@7", "91@7");
 
     store.watch(91).departs();
+    assertThat(reports).isEmpty();
+    assertThat(store.asked()).as("of the other name").containsExactly("read");
+    store.read(8, 1);
 
     assertThat(reports).containsExactly("granted 1");
+  }
+
+  @Test
+  void isNotGrantedIfAnEntryWasDeletedBeforeTheReleaseAndItsWatchIsLate() {
+    enterBehind(91);
+
+    store.watch(91).departs();
+    store.read(9);
+
+    assertThat(reports).isEmpty();
+    assertThat(store.asked()).containsExactlyInAnyOrder("remove 1", "remove 2");
+  }
+
+  /** The news of the release of 91 may be older than the deletion of 2 and the release of 90. */
+  @Test
+  void readsEveryQueueAtOnceAfterWaitingForSeveralNames() {
+    script.inLane(contender::enter);
+    store.bothEnqueuedBehind(1, 90, 2, 91);
+    store.watch(90).departs();
+    assertThat(store.asked()).isEmpty();
+
+    store.watch(91).departs();
+    assertThat(store.asked()).containsExactly("read", "read");
+    store.read(8, 1);
+    assertThat(reports).isEmpty();
+    store.read(8, 2);
+    assertThat(reports).containsExactly("granted 1");
+
+    listener.lease.releaseAsync();
+    assertThat(store.removedHeads).containsExactlyInAnyOrder(1L, 2L);
   }
 
   @Test
@@ -76,9 +109,10 @@ class EntryGroupTest {
     store.watch(1).breaks(Outcome.NOT_DONE);
     script.time.pass(Script.PAUSE);
     store.watch(91).departs();
-    assertThat(reports).isEmpty();
-
     store.read(8, 1);
+    assertThat(reports).as("that read began before the release").isEmpty();
+
+    store.read(9, 1);
 
     assertThat(reports).containsExactly("granted 1");
   }
@@ -103,9 +137,9 @@ class EntryGroupTest {
 
     store.read(8, 2);
     assertThat(store.watched()).containsExactlyInAnyOrder("1@7", "90@7", "2@8");
-    store.watch(90).departs();
+    store.watch(2).departs();
 
-    assertThat(reports).containsExactly("granted 1");
+    assertThat(store.asked()).containsExactlyInAnyOrder("remove 1", "remove 2");
   }
 
   @Test

@@ -56,6 +56,7 @@ class ShortcutsTest extends ContenderFixture {
     List<Entry> holders = List.of(foreign(91, "s2"), foreign(92, "s2"));
     store.take("enqueue 1").complete(new Enqueued(store.entry(1), holders, 7));
     store.watch(92).departs();
+    store.take("read").complete(new QueueView(List.of(holders.get(0), store.entry(1)), 8));
 
     listener.lease.releaseAsync();
 
@@ -67,7 +68,7 @@ class ShortcutsTest extends ContenderFixture {
   void aWaiterAsksAboutTheEntryDirectlyAheadOfIt() {
     enterBehind(91, 92, 93);
 
-    store.watch(93).departs();
+    store.watch(92).departs();
 
     assertThat(store.predecessors).containsExactly(93L);
   }
@@ -77,17 +78,46 @@ class ShortcutsTest extends ContenderFixture {
     enterBehind(91, 92);
     assertThat(store.nextInLine).isEmpty();
 
-    store.watch(92).departs();
-    store
-        .take("read")
-        .complete(new QueueView(List.of(foreign(91, GrantRule.EXCLUSIVE), store.entry(1)), 8));
+    store.watch(91).departs();
+    store.read(8, 92, 1);
 
-    assertThat(store.nextInLine).containsExactly("1 behind 91");
-    assertThat(store.watched()).containsExactlyInAnyOrder("1@8", "91@8");
+    assertThat(store.nextInLine).containsExactly("1 behind 92");
+    assertThat(store.watched()).containsExactlyInAnyOrder("1@8", "92@8");
+  }
+
+  @Test
+  void theNextInLineAsksAgainIfWatchesReportInAnyOrder() {
+    store.ordersWatches = false;
+    enterBehind(91);
+
+    store.watch(91).departs();
+    assertThat(reports).isEmpty();
+    store.read(8, 1);
+
+    assertThat(store.nextInLine).isEmpty();
+    assertThat(store.predecessors).containsExactly(91L);
+    assertThat(reports).containsExactly("granted 1");
+  }
+
+  @Test
+  void aWaiterBehindSeveralHoldersIsNotGrantedAnEntryThatWasDeletedBeforeTheRelease() {
+    Contender.Terms terms =
+        new Contender.Terms(
+            List.of(ScriptedStore.QUEUE), "a", "s2", Long.MAX_VALUE, LossPolicy.report());
+    script.inLane(new Contender(script.context, terms, listener)::enter);
+    List<Entry> holders = List.of(foreign(91, "s2"), foreign(92, "s2"));
+    store.take("enqueue 1").complete(new Enqueued(store.entry(1), holders, 7));
+
+    store.watch(91).departs();
+    store.take("read").complete(new QueueView(List.of(holders.get(1)), 9));
+
+    assertThat(reports).isEmpty();
+    assertThat(store.asked()).containsExactly("remove 1");
   }
 
   @Test
   void aWaiterThatHasStoppedWatchingAnEntryAheadReadsBeforeItIsGranted() {
+    store.ordersWatches = false;
     Entry writer = foreign(91, GrantRule.EXCLUSIVE);
     Entry reader = foreign(92, GrantRule.READER);
     enter();

@@ -59,9 +59,9 @@ class WaitingContenderTest extends ContenderFixture {
   @Test
   void aWaiterThatAReadDoesNotShowEnqueuesAgain() {
     enterBehind(91, 92);
-    store.watch(92).departs();
+    store.watch(91).departs();
 
-    store.read(8, 91, 95);
+    store.read(8, 92, 95);
 
     assertThat(script.events(CoordinationEvent.EntryLost.class)).hasSize(1);
     script.time.pass(Script.PAUSE);
@@ -157,7 +157,7 @@ class WaitingContenderTest extends ContenderFixture {
   @Test
   void aReadThatFailedIsRepeatedAfterGrowingPausesUntilRequestsHaveWorkedForAWhile() {
     enterBehind(91, 92);
-    store.watch(92).departs();
+    store.watch(91).departs();
 
     store.fail("read", Outcome.NOT_DONE);
     script.time.pass(Script.PAUSE);
@@ -165,9 +165,9 @@ class WaitingContenderTest extends ContenderFixture {
     script.time.pass(Script.PAUSE);
     assertThat(store.asked()).isEmpty();
     script.time.pass(Script.SECOND_PAUSE.minus(Script.PAUSE));
-    store.read(8, 91, 1);
+    store.read(8, 92, 1);
     script.time.pass(Duration.ofSeconds(6));
-    store.watch(91).breaks(Outcome.NOT_DONE);
+    store.watch(92).breaks(Outcome.NOT_DONE);
 
     assertThat(script.events(CoordinationEvent.Retrying.class))
         .extracting(CoordinationEvent.Retrying::pause)
@@ -177,7 +177,7 @@ class WaitingContenderTest extends ContenderFixture {
   @Test
   void aReadThatIsRefusedIsRepeatedWhileTheEntryKeepsItsPlace() {
     enterBehind(91, 92);
-    store.watch(92).departs();
+    store.watch(91).departs();
 
     store.fail("read", Outcome.REFUSED);
     assertThat(store.asked()).isEmpty();
@@ -196,7 +196,7 @@ class WaitingContenderTest extends ContenderFixture {
           new Contender.Terms(List.of(queue), "x", "w", Long.MAX_VALUE, LossPolicy.report());
       script.inLane(new Contender(script.context, terms, listener)::enter);
       store.enqueued(i, 7, 91, 92);
-      store.watch(92).departs();
+      store.watch(91).departs();
       store.fail("read", Outcome.REFUSED);
     }
 

@@ -88,6 +88,9 @@ public final class ScriptedStore implements StoreConnection {
   /** The entries that the client has named as predecessors when it read a queue again. */
   public final List<Long> predecessors = new ArrayList<>();
 
+  /** The answer to {@link StoreSession#ordersWatches}. */
+  public boolean ordersWatches = true;
+
   /** The calls of {@link StoreSession#watchAhead}, as in {@code "1 behind 91"}. */
   public final List<String> nextInLine = new ArrayList<>();
 
@@ -401,6 +404,11 @@ public final class ScriptedStore implements StoreConnection {
       watches.add(watch);
       begun.add(watch);
       return watch;
+    }
+
+    @Override
+    public boolean ordersWatches() {
+      return ordersWatches;
     }
 
     @Override

@@ -5,6 +5,7 @@ import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Lease;
+import io.tenure.spi.StoreSession;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * Tests the cost of each operation, as measured by the store's own counters and by the number of
  * calls.
  */
-abstract class CostContract extends ContractGroup {
+abstract class CostContract extends SpiGroup {
   private static final int WAITERS = 50;
   private static final int LOCKS = 1_000;
 
@@ -30,6 +31,13 @@ abstract class CostContract extends ContractGroup {
     TestClient member = clients.join(candidate);
     member.lock("x").acquire().close();
     return member;
+  }
+
+  private boolean ordersWatches() {
+    StoreSession session = session();
+    boolean answer = session.ordersWatches();
+    answer(session.close());
+    return answer;
   }
 
   private static Map<StoreCall, Long> calls(TestClient member) {
@@ -98,6 +106,8 @@ abstract class CostContract extends ContractGroup {
 
   @Test
   void aHandoverToTheOnlyWaiterTakesNoFurtherCall() throws InterruptedException {
+    // Where watches report in any order, the core asks again. A backend may answer from memory.
+    long reads = ordersWatches() ? 0 : 1;
     TestClient b = joinWarmedUp("b");
     Lease first = joinWarmedUp("a").lock("x").acquire();
     CompletableFuture<Lease> second = b.lock("x").acquireAsync();
@@ -108,8 +118,31 @@ abstract class CostContract extends ContractGroup {
     first.close();
     answer(second);
 
+    calls.merge(StoreCall.READ, reads, Long::sum);
     assertThat(calls(b)).isEqualTo(calls);
     assertThat(fixture.writes() - writes).isOne();
+  }
+
+  @Test
+  void theThirdInLineReadsBeforeTheReleaseOnlyWhereWatchesAreOrdered() throws InterruptedException {
+    boolean readsEarly = ordersWatches();
+    Lease first = clients.join("a").lock("x").acquire();
+    CompletableFuture<Lease> second = clients.join("b").lock("x").acquireAsync();
+    awaitEntries(lockQueue("x"), 2);
+    TestClient c = clients.join("c");
+    CompletableFuture<Lease> third = c.lock("x").acquireAsync();
+    eventually(() -> assertThat(c.faults().openWatches()).isOne());
+
+    first.close();
+    Lease next = answer(second);
+    if (readsEarly) {
+      eventually(() -> assertThat(c.faults().openWatches()).as("as next in line").isEqualTo(2));
+    }
+    assertThat(c.faults().wakeUps()).isEqualTo(readsEarly ? 1 : 0);
+    assertThat(third).isNotDone();
+
+    next.close();
+    assertThat(answer(third).isHeld()).isTrue();
   }
 
   @Test
@@ -126,7 +159,9 @@ abstract class CostContract extends ContractGroup {
 
   @Test
   @Tag("full")
-  void oneReleaseWakesOneOfFiftyWaiters() throws InterruptedException {
+  void oneReleaseWakesAtMostTwoOfFiftyWaiters() throws InterruptedException {
+    // A release wakes the waiter that it admits, and on some stores the waiter that moves up.
+    int mostWoken = ordersWatches() ? 2 : 1;
     Lease holder = clients.join("holder").lock("x").acquire();
     List<TestClient> waiters = new ArrayList<>();
     List<CompletableFuture<Lease>> waiting = new ArrayList<>();
@@ -145,12 +180,10 @@ abstract class CostContract extends ContractGroup {
         .forEach(waiter -> eventually(() -> assertThat(waiter.faults().openWatches()).isOne()));
     assertThat(wakeUps(waiters)).isZero();
     for (int i = 0; i < waiters.size(); i++) {
-      long before = wakeUps(waiters);
       holder.close();
       holder = answer(waiting.get(i));
-      // A release notifies at most one waiter through a watch. It notifies no waiter if the next
-      // waiter's periodic read of the queue notices the release first.
-      assertThat(wakeUps(waiters) - before).isLessThanOrEqualTo(1);
+      // This is a total, because the waiter that moves up may hear of the release after the grant.
+      assertThat(wakeUps(waiters)).isLessThanOrEqualTo(mostWoken * (i + 1L));
     }
     assertThat(wakeUps(waiters)).isGreaterThan(waiters.size() / 2);
   }

@@ -11,6 +11,7 @@ import io.tenure.spi.Enqueued;
 import io.tenure.spi.Entry;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.QueueView;
+import io.tenure.spi.StoreConnection;
 import io.tenure.spi.StoreSession;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
@@ -20,6 +21,23 @@ import org.junit.jupiter.api.Test;
 abstract class WatchContract extends SpiGroup {
   WatchContract(BackendContract contract) {
     super(contract);
+  }
+
+  /** The core grants the lock if this view shows the waiter first. */
+  @Test
+  void theViewAfterAReleaseDoesNotShowAWaiterThatWasDeletedBeforeIt() {
+    StoreConnection connection = open(fixture.newBackend(), Clients.longTtl(traits));
+    StoreSession waiter = answer(connection.openSession());
+    StoreSession holder = session();
+    Entry ahead = enqueue(holder).self();
+    Enqueued own = enqueue(waiter);
+    WatchedEntry release = WatchedEntry.of(waiter, ahead, own.version());
+
+    fixture.deleteEntry(queue, own.self().id());
+    answer(holder.remove(ahead));
+    answer(release.deleted());
+
+    assertThat(answer(waiter.readAgain(own.self(), ahead, connection)).entries()).isEmpty();
   }
 
   @Test

@@ -18,10 +18,37 @@ final class QueueDefects {
           CoreDefect.of(
                   "ANY_DEPARTURE_GRANTS",
                   "internal/queue/Predecessors.java",
-                  "everyoneIsWatched && GrantRule.grants(entry.kind(), blockers, Entry::kind)",
+                  "isGrantedByItsWatch() && entry.isWatched() && !earlyRead.hasExpired()",
                   "blocker != null")
               .inSchedules("LOCK", "MEMORY", Set.of(), "one holder")
               .inContract("Regressions.theDepartureOfAWaitingPredecessorGrantsNothing"),
+          // The waiter takes the start of its predecessor's turn for the end of it.
+          CoreDefect.of(
+                  "EARLY_WATCH_GRANTS",
+                  "internal/queue/Predecessors.java",
+                  "entry.on(isConfirmed ?",
+                  "entry.on(isConfirmed || blocker != last ?")
+              .inSchedules("LOCK", "ETCD", Set.of(), "one holder"),
+          CoreDefect.of(
+                  "UNORDERED_WATCH_GRANTS",
+                  "internal/queue/Predecessors.java",
+                  "entry.on(isConfirmed ?",
+                  "entry.on(entriesAhead == 1 && entry.isWatched() ?")
+              .inSchedules(
+                  "LOCK",
+                  "CONSUL",
+                  Set.of("EXTERNAL_DELETION", "SLOW", "OUT_OF_ORDER"),
+                  "a deleted waiter is not granted"),
+          CoreDefect.of(
+                  "OTHER_NAMES_ARE_NOT_READ_AGAIN",
+                  "internal/queue/EntryGroup.java",
+                  "confirmAfter(allowed);",
+                  "")
+              .inSchedules(
+                  "SHARED",
+                  "ETCD",
+                  Set.of("EXTERNAL_DELETION", "SLOW", "OUT_OF_ORDER"),
+                  "a deleted waiter is not granted"),
           // The next waiter believes that nothing is ahead of a predecessor that has given up.
           CoreDefect.of(
                   "WAITER_LEAVES_AS_THE_HEAD",
@@ -158,8 +185,8 @@ final class QueueDefects {
           CoreDefect.of(
                   "ONE_OF_SEVERAL_NAMES_IS_ENOUGH",
                   "internal/queue/EntryGroup.java",
-                  "return false;",
-                  "return true;")
+                  "if (!entries.stream().allMatch(QueueEntry::isAllowed)) {",
+                  "if (allowed == null) {")
               .inSchedules("SHARED", "MEMORY", Set.of(), "one holder")
               .inContract("LockSets.nothingIsHeldUnlessEverythingIs"),
           // The client then waits behind its own entries.

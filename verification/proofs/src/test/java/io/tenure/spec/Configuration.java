@@ -127,6 +127,20 @@ record Configuration(String name, String violated, long states, Set<String> witn
           fails("LeaseSets/OneByOne", "NoDeadlock"),
           fails("LeaseSets/OnlyTheMissingOne", "NoDeadlock"),
           holds(
+              "LeaseHandover/EarlyRead",
+              10_452,
+              "granted by a read",
+              "a read missed the own entry",
+              "granted after an early read",
+              "granted an entry that was just deleted",
+              "an early read expired"),
+          holds(
+              "LeaseHandover/AnyOrder", 7_152, "granted by a read", "a read missed the own entry"),
+          fails("LeaseHandover/AnyOrderTrusted", "OutlastsTheRelease"),
+          fails("LeaseHandover/EarlyWatchGrants", "NobodyAhead"),
+          fails("LeaseHandover/NoLimit", "RecentlyAlive"),
+          fails("LeaseHandover/LimitFromTheAnswer", "RecentlyAlive"),
+          holds(
               "LeaseExpiry/ExactClocks",
               87_692,
               "a session ended",

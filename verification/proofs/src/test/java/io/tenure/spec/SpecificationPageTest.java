@@ -94,7 +94,7 @@ class SpecificationPageTest {
 
   private static void eachModel(Section reader) throws IOException {
     List<MatchResult> models = MODEL.matcher(Files.readString(PAGE)).results().toList();
-    assertThat(models).hasSize(4);
+    assertThat(models).hasSize(5);
     models.forEach(model -> reader.read(model.group(1), model.group(2)));
   }
 

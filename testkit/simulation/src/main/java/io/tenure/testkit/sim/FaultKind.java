@@ -65,7 +65,10 @@ public enum FaultKind {
   ORDERLY_STOP,
   /** An operator ends the session of a running client. */
   SESSION_KILLED,
-  /** Another client deletes the first entry of a queue, or an operator revokes it. */
+  /**
+   * Another client deletes the first entry of a queue, or an operator revokes it. Sometimes the
+   * first waiter is deleted just before.
+   */
   EXTERNAL_DELETION,
   /** A process's clock drifts by more than the safety margins allow for. */
   CLOCK_RATE,

@@ -47,6 +47,7 @@ final class SimulatedStore extends StoreModel {
     void revoked(StoredEntry entry);
   }
 
+  private final Set<EntryKey> leftBeforeItsTurn = new HashSet<>();
   private final StoreProfile profile;
   private final EventLoop eventLoop;
   private final SplittableRandom random;
@@ -225,7 +226,9 @@ final class SimulatedStore extends StoreModel {
 
   @Override
   protected void departed(StoredEntry entry) {
-    granted.remove(entry);
+    if (!granted.remove(entry)) {
+      leftBeforeItsTurn.add(new EntryKey(entry.queue(), entry.revision()));
+    }
     queueChanged(entry);
     observer.departed(entry, expiring);
   }
@@ -273,6 +276,20 @@ final class SimulatedStore extends StoreModel {
    */
   boolean isGranted(StoredEntry entry) {
     return granted.contains(entry);
+  }
+
+  /** Returns whether an entry is in its queue, and has to wait there. */
+  boolean isBlocked(StoredEntry entry) {
+    return entries(entry.queue()).contains(entry) && !isGranted(entry);
+  }
+
+  /** Returns whether an entry was deleted while it, or another of its {@code lockAll}, waited. */
+  boolean hasLeftBeforeItsTurn(EntryKey entry) {
+    return leftBeforeItsTurn.contains(entry);
+  }
+
+  boolean contains(Entry entry) {
+    return find(entry.queue(), entry.id()).filter(it -> it.order() == entry.order()).isPresent();
   }
 
   Set<SimulatedWatch> watches() {
@@ -334,13 +351,24 @@ final class SimulatedStore extends StoreModel {
     }
   }
 
-  /** Deletes or revokes, with equal probability, the first entry of a random queue. */
+  /**
+   * Deletes or revokes, with equal probability, the first entry of a random queue. In half of the
+   * cases, it deletes the first waiter just before that.
+   */
   void deleteExternally(double which) {
     List<QueueName> names = List.copyOf(queues());
-    if (!names.isEmpty()) {
-      head(names.get((int) (which * names.size())))
-          .ifPresent(entry -> deleteExternally(entry, (long) (which * 1_000) % 2 == 0));
+    if (names.isEmpty()) {
+      return;
     }
+    QueueName queue = names.get((int) (which * names.size()));
+    long choice = (long) (which * 1_000) % 4;
+    if (choice >= 2) {
+      entries(queue).stream()
+          .filter(entry -> !isGranted(entry))
+          .findFirst()
+          .ifPresent(waiter -> deleteExternally(waiter, false));
+    }
+    head(queue).ifPresent(entry -> deleteExternally(entry, choice % 2 == 0));
   }
 
   private void deleteExternally(StoredEntry entry, boolean revokes) {
@@ -349,6 +377,9 @@ final class SimulatedStore extends StoreModel {
       Entry shown = view(entry.queue(), Detail.PAYLOADS).entries().get(0);
       change(shown, shown.payload().map(EntrySpec::revoke));
     } else {
+      if (createdAt(entry.revision()).stream().anyMatch(this::isBlocked)) {
+        leftBeforeItsTurn.add(new EntryKey(entry.queue(), entry.revision()));
+      }
       observer.deletedExternally(entry);
       delete(Optional.of(entry));
     }

@@ -8,19 +8,32 @@ import io.tenure.spi.Entry;
 import io.tenure.spi.EntryListener;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import java.util.function.BooleanSupplier;
 
 /** A watch on an entry. */
 final class SimulatedWait implements StoredWait, Subscription {
   private final NetworkLink link;
   private final StoredSession session;
   private final Entry entry;
+  private final BooleanSupplier reportsDeletion;
   private final EntryListener listener;
   private boolean over;
 
-  SimulatedWait(NetworkLink link, StoredSession session, Entry entry, EntryListener listener) {
+  /**
+   * Creates a watch that has not begun.
+   *
+   * @param reportsDeletion is asked at the store when the entry is found deleted
+   */
+  SimulatedWait(
+      NetworkLink link,
+      StoredSession session,
+      Entry entry,
+      BooleanSupplier reportsDeletion,
+      EntryListener listener) {
     this.link = link;
     this.session = session;
     this.entry = entry;
+    this.reportsDeletion = reportsDeletion;
     this.listener = listener;
   }
 
@@ -43,7 +56,7 @@ final class SimulatedWait implements StoredWait, Subscription {
       return;
     }
     Futures.whenOver(
-        link.request(() -> !over && link.store().await(this)),
+        link.request(() -> !over && link.store().await(this) && reportsDeletion.getAsBoolean()),
         (gone, error) -> {
           if (error != null) {
             fail(error);
@@ -77,7 +90,9 @@ final class SimulatedWait implements StoredWait, Subscription {
 
   @Override
   public void entryDeparted() {
-    link.event(this::complete, this::fail);
+    if (reportsDeletion.getAsBoolean()) {
+      link.event(this::complete, this::fail);
+    }
   }
 
   @Override

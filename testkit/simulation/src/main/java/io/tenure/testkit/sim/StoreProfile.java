@@ -92,6 +92,11 @@ public enum StoreProfile {
     return inOrder;
   }
 
+  /** Returns the real backend's answer to {@link io.tenure.spi.StoreSession#ordersWatches}. */
+  boolean ordersWatches() {
+    return this == ETCD || this == ZOOKEEPER;
+  }
+
   /**
    * Returns whether other clients, rather than the store, end dead sessions. See {@link
    * SimulatedExpiry}.

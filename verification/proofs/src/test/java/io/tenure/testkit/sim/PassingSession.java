@@ -117,6 +117,11 @@ class PassingSession implements StoreSession {
   }
 
   @Override
+  public boolean ordersWatches() {
+    return real.ordersWatches();
+  }
+
+  @Override
   public Subscription watchAhead(Entry own, Entry ahead, long fromVersion, EntryListener listener) {
     return real.watchAhead(own, ahead, fromVersion, listener);
   }
