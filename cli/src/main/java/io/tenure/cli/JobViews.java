@@ -47,7 +47,10 @@ record JobViews(Operator operator, Arguments arguments) {
     silences.addProblemsTo(json);
     List<String> lines =
         new ArrayList<>(new JobText(OverviewText.current()).lines(job, replicas, silences));
-    arguments.key().ifPresent(key -> lines.add(1, JobText.line("Key:", key)));
+    if (arguments.key().isPresent()) {
+      lines.add(1, JobText.line("Key:", arguments.key().get()));
+      lines.addAll(JobText.whereToFindDroppedRuns());
+    }
     return new Answer(lines, json);
   }
 

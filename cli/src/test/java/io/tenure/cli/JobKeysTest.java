@@ -68,6 +68,7 @@ class JobKeysTest {
           () ->
               assertThat(tenure("job show invoices --for acme").out())
                   .containsPattern("Key: +acme")
+                  .containsPattern("Dropped runs: +not stored; search the replicas' logs")
                   .containsPattern("Upcoming: +2069.*\\R +2169.*\\R +2269"));
 
       assertThat(tenure("job run invoices --for acme --wait 1m --due " + DUE).out())
