@@ -112,10 +112,10 @@ class MissingNeedTest {
   void aViewOfTheQueue() {
     client.lock("a").acquireAsync();
     store.enqueued(1, 7, 90, 91);
-    store.watch(91).departs();
+    store.watch(90).departs();
     expectDownBecauseOf("read", "lock 'a': read");
 
-    store.read(8, 90, 1);
+    store.read(8, 91, 1);
     expectUp();
   }
 
@@ -123,7 +123,7 @@ class MissingNeedTest {
   void aPermissionToReadTheQueue() {
     client.lock("a").acquireAsync();
     store.enqueued(1, 7, 90, 91);
-    store.watch(91).departs();
+    store.watch(90).departs();
     for (int i = 0; i < 100; i++) {
       if (store.asked().contains("read")) {
         store.fail("read", Outcome.REFUSED);
@@ -135,7 +135,7 @@ class MissingNeedTest {
     for (int i = 0; !store.asked().contains("read") && i < 100; i++) {
       script.time.pass(STEP);
     }
-    store.read(8, 90, 1);
+    store.read(8, 91, 1);
     expectUp();
   }
 
