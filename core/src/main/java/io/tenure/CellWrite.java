@@ -24,17 +24,15 @@ public final class CellWrite {
     this.key = requireNonNull(key, "key");
     this.expected = requireNonNull(expected, "expected");
     this.next = next;
-    if (expected instanceof Expected.Value value) {
-      requireLength("a cell's expected value", value.bytes());
-    }
-    next.ifPresent(value -> requireLength("a cell's value", value));
   }
 
-  private static void requireLength(String what, byte[] value) {
+  /** Checks the length first, because the heap may have no room for a copy of a huge value. */
+  static byte[] copyWithinLimit(String what, byte[] value) {
     if (value.length > MAX_VALUE_BYTES) {
       throw new IllegalArgumentException(
           what + " must have at most " + MAX_VALUE_BYTES + " bytes, but has " + value.length);
     }
+    return value.clone();
   }
 
   /**
@@ -44,12 +42,11 @@ public final class CellWrite {
    * @param expected what the cell must hold; use {@link Expected#absent()} to create the cell
    * @param next the new value, copied
    * @return the write
-   * @throws IllegalArgumentException if the new value or the expected value is longer than 65,536
-   *     bytes
+   * @throws IllegalArgumentException if the new value is longer than 65,536 bytes
    */
   public static CellWrite put(String key, Expected expected, byte[] next) {
     requireNonNull(next, "next");
-    return new CellWrite(key, expected, Optional.of(next.clone()));
+    return new CellWrite(key, expected, Optional.of(copyWithinLimit("a cell's value", next)));
   }
 
   /**
@@ -58,8 +55,7 @@ public final class CellWrite {
    * @param key the cell's key
    * @param expected a value or a version
    * @return the write
-   * @throws IllegalArgumentException if {@code expected} is {@link Expected#absent()}, or a value
-   *     longer than 65,536 bytes
+   * @throws IllegalArgumentException if {@code expected} is {@link Expected#absent()}
    */
   public static CellWrite delete(String key, Expected expected) {
     if (expected == Expected.absent()) {

@@ -26,6 +26,7 @@ public sealed interface Expected {
    *
    * @param value the bytes, copied
    * @return the expectation
+   * @throws IllegalArgumentException if the value is longer than 65,536 bytes
    */
   static Expected value(byte[] value) {
     return new Value(value);
@@ -66,9 +67,9 @@ public sealed interface Expected {
    * @param bytes the bytes, which the record copies on the way in and out
    */
   record Value(byte[] bytes) implements Expected {
-    /** Copies the bytes. */
+    /** Copies the bytes, of which there may be at most 65,536. */
     public Value {
-      bytes = requireNonNull(bytes, "bytes").clone();
+      bytes = CellWrite.copyWithinLimit("a cell's expected value", requireNonNull(bytes, "bytes"));
     }
 
     /** Returns a copy of the bytes. */

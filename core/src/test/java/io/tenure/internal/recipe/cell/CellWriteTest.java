@@ -1,10 +1,13 @@
 package io.tenure.internal.recipe.cell;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.tenure.CellWrite;
 import io.tenure.Expected;
+import java.lang.management.ManagementFactory;
 import org.junit.jupiter.api.Test;
 
 class CellWriteTest {
@@ -23,5 +26,18 @@ class CellWriteTest {
         .hasMessage("a cell's expected value must have at most 65536 bytes, but has 65537");
     assertThatThrownBy(() -> CellWrite.delete("k", Expected.value(TOO_LONG)))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void aValueOverTheLimitIsRefusedBeforeItIsCopied() {
+    byte[] huge = new byte[32 << 20];
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> CellWrite.put("k", Expected.absent(), huge));
+    assertThatIllegalArgumentException().isThrownBy(() -> Expected.value(huge));
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(huge.length);
   }
 }
