@@ -49,7 +49,6 @@ class ElectionTest {
 
       electAndAwaitMove(cluster, etcd, UnaryOperator.identity());
 
-      Eventually.until("the client is protected", () -> client.health().problems().isEmpty());
       assertThat(held).allMatch(Lease::isHeld);
       assertThat(etcd.keys(LOCKS)).hasSize(held.size());
     }

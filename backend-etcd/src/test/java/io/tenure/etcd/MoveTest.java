@@ -79,13 +79,9 @@ class MoveTest {
             .interceptor(EtcdBackend.interceptor())
             .build();
     queue = StoreTest.queue();
-    openSession(Duration.ofMinutes(1));
-  }
-
-  private void openSession(Duration renewEvery) throws Exception {
+    Duration minute = Duration.ofMinutes(1);
     connection =
-        EtcdBackend.using(jetcd)
-            .open(new ClientSpec("tester", TTL, renewEvery, MARGIN, Duration.ofMinutes(1)));
+        EtcdBackend.using(jetcd).open(new ClientSpec("tester", TTL, minute, MARGIN, minute));
     session = StoreAnswers.answered(connection::openSession);
   }
 
@@ -113,9 +109,17 @@ class MoveTest {
     renew();
   }
 
+  private void electAndFailToMove() throws Exception {
+    interference.drop(Interference::isMove);
+    Elections.hold(cluster);
+    Eventually.until(
+        "a move has failed",
+        () -> !StoreTest.succeeds(session) && !interference.intercepted.isEmpty());
+  }
+
   private long renewalsOfAHeartbeat() {
     interference.requests.clear();
-    answer(session.heartbeat());
+    StoreTest.succeeds(session);
     return interference.requests.stream().filter(LeaseKeepAliveRequest.class::isInstance).count();
   }
 
@@ -130,7 +134,6 @@ class MoveTest {
     etcd.revoke(session.id());
     assertThat(entries()).extracting(Entry::order).containsExactly(first.order(), second.order());
     assertThat(entries().get(1).payload().orElseThrow()).isEqualTo(entry().payload());
-    assertThat(connection.problems()).isEmpty();
     interference.requests.clear();
     assertThat(answer(session.heartbeat())).isEqualTo(TTL);
     assertThat(interference.requests).as("a keep-alive and a read").hasSize(2);
@@ -165,31 +168,15 @@ class MoveTest {
   }
 
   @Test
-  void aSlowMoveIsReportedAndDoesNotEndTheSession() throws Exception {
-    connection.close();
-    openSession(Duration.ofMillis(100));
+  void noHeartbeatCountsWhileTheMoveFailsAndTheNextOneContinuesIt() throws Exception {
     enqueue();
-    interference.holdBack(Interference::isMove);
-    electAndRenew();
-    assertThat(connection.problems()).singleElement().asString().contains("slow", "second holder");
+    electAndFailToMove();
+    for (int i = 0; i < 10; i++) {
+      assertThat(StoreAnswers.failure(session.heartbeat())).hasMessageContaining("move");
+    }
 
     interference.end();
-    Eventually.until(
-        "the problem is gone",
-        () -> StoreTest.succeeds(session) && connection.problems().isEmpty());
-    etcd.revoke(session.id());
-    assertThat(entries()).hasSize(1);
-  }
-
-  @Test
-  void aRefusedRequestIsRepeatedWithoutAWarning() throws Exception {
-    enqueue();
-    interference.drop(
-        request -> Interference.isMove(request) && interference.intercepted.isEmpty());
-    electAndRenew();
-
-    assertThat(interference.intercepted).hasSize(1);
-    assertThat(connection.problems()).isEmpty();
+    renew();
     etcd.revoke(session.id());
     assertThat(entries()).hasSize(1);
   }
@@ -197,11 +184,9 @@ class MoveTest {
   @Test
   void afterAFailedMoveTheSessionNeedsBothLeases() throws Exception {
     enqueue();
-    interference.drop(Interference::isMove);
-    electAndRenew();
+    electAndFailToMove();
     enqueue();
     assertThat(entries()).extracting(Entry::locator).doesNotHaveDuplicates();
-    assertThat(connection.problems()).singleElement().asString().contains("dropped the request");
     assertThat(renewalsOfAHeartbeat()).isEqualTo(2);
 
     etcd.revoke(session.id());
@@ -210,7 +195,6 @@ class MoveTest {
     answer(session.close());
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(MARGIN);
     assertThat(entries()).isEmpty();
-    assertThat(connection.problems()).isEmpty();
   }
 
   @Test
@@ -222,7 +206,8 @@ class MoveTest {
     Eventually.until("the move has begun", () -> !interference.intercepted.isEmpty());
     etcd.revoke(session.id());
     interference.end();
-    assertThat(StoreAnswers.outcome(heartbeat)).isEqualTo(Outcome.SESSION_GONE);
+    assertThat(StoreAnswers.failure(heartbeat)).hasMessageContaining("replaced or is gone");
+    assertThat(StoreAnswers.outcome(session.heartbeat())).isEqualTo(Outcome.SESSION_GONE);
   }
 
   @Test
@@ -239,14 +224,10 @@ class MoveTest {
   @Test
   void aLateRequestOfAnEarlierMoveTakesNoEntryBack() throws Exception {
     enqueue();
-    interference.drop(Interference::isMove);
-    electAndRenew();
+    electAndFailToMove();
     TxnRequest late = (TxnRequest) interference.intercepted.get(0);
     interference.end();
-    Elections.hold(cluster);
-    Eventually.until(
-        "the move is complete",
-        () -> StoreTest.succeeds(session) && connection.problems().isEmpty());
+    electAndRenew();
     String lease = entries().get(0).locator();
 
     Duration limit = StoreTest.TIMEOUT;
@@ -268,7 +249,6 @@ class MoveTest {
     electAndRenew();
     electAndRenew();
     assertThat(renewalsOfAHeartbeat()).isEqualTo(2);
-    assertThat(connection.problems()).isEmpty();
 
     Mutation deletion = new Mutation(cell, Expected.version(version), Optional.empty(), false);
     assertThat(answer(session.write(Optional.empty(), List.of(deletion))))

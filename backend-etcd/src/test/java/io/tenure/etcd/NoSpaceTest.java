@@ -82,20 +82,20 @@ class NoSpaceTest extends StoreTest {
   }
 
   @Test
-  void withoutSpaceASessionOutlivesAnElectionAndReportsThatItCannotMove() throws Exception {
-    StoreConnection connection = connect();
-    StoreSession session = Eventually.answer(connection.openSession());
+  void withoutSpaceNoHeartbeatCountsAfterAnElection() throws Exception {
+    StoreSession session = session();
     Eventually.answer(session.enqueue(queue(), entry()));
     fill();
     // A server with an alarm never counts as ready, so the heartbeats wait for it.
     server.stop();
     server.start();
-    Eventually.until("it has tried", () -> succeeds(session) && !connection.problems().isEmpty());
-    assertThat(Eventually.answer(session.heartbeat())).isGreaterThan(TTL.dividedBy(2));
-    assertThat(connection.problems()).singleElement().asString().contains("space exceeded");
+    Eventually.eventually(
+        () ->
+            assertThat(StoreAnswers.failure(session.heartbeat()))
+                .hasMessageContaining("space exceeded"));
 
     makeRoom();
-    Eventually.until("it has moved", () -> succeeds(session) && connection.problems().isEmpty());
+    assertThat(StoreAnswers.answered(session::heartbeat)).isGreaterThan(TTL.dividedBy(2));
   }
 
   @Test
