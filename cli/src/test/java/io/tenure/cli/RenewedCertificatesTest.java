@@ -6,9 +6,13 @@ import static io.tenure.testkit.Eventually.failure;
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.tenure.BackendRefusedException;
+import io.tenure.BackendUnavailableException;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationException;
+import io.tenure.Lease;
 import io.tenure.internal.testkit.Certificates;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
@@ -33,6 +37,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -40,8 +45,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The rule for renewed PEM files, on every store that has TLS. The test is in this module because
- * the CLI has all backends.
+ * The rules for renewed PEM files and for untrusted certificates, on every store that has TLS. The
+ * test is in this module because the CLI has all backends.
  */
 @Tag("full")
 class RenewedCertificatesTest {
@@ -192,7 +197,14 @@ class RenewedCertificatesTest {
       }
       mount(good, Map.of(TRUST, foreign));
       try (CoordinationClient client = client(address, hasIdentity)) {
+        eventually(
+            () ->
+                assertThat(failure(client.cells().getAsync("k")))
+                    .isInstanceOf(BackendRefusedException.class));
         recoversWith(good, client);
+
+        mount(good, Map.of(TRUST, foreign));
+        waitsOutAnUntrustedCertificate(good, client, proxy);
 
         Files.delete(volume.resolve(TRUST).toRealPath());
         keepsTheLastGoodFiles(client, proxy, "there is no file " + volume.resolve(TRUST));
@@ -214,6 +226,21 @@ class RenewedCertificatesTest {
     assertThat(failure(client.cells().getAsync("k"))).isInstanceOf(CoordinationException.class);
     mount(renewed, Map.of());
     getsALock(client);
+  }
+
+  /** To a client, a foreign CA in its file looks like a proxy that shows a stand-in certificate. */
+  private void waitsOutAnUntrustedCertificate(
+      Map<String, String> good, CoordinationClient client, TcpProxy proxy) throws IOException {
+    proxy.closeConnections();
+    CompletableFuture<Lease> waiter = client.lock("waiter").acquireAsync();
+    // The first failure may only be that of a closed connection.
+    for (int i = 0; i < 3; i++) {
+      assertThat(catchThrowable(() -> client.cells().get("k")))
+          .isInstanceOf(BackendUnavailableException.class);
+    }
+
+    mount(good, Map.of());
+    answer(waiter).close();
   }
 
   private static void keepsTheLastGoodFiles(CoordinationClient client, TcpProxy proxy, String why)

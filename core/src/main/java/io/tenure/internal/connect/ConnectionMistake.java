@@ -93,6 +93,11 @@ public enum ConnectionMistake {
     };
   }
 
+  /** Returns whether the client has rejected the server's certificate. */
+  public boolean isUntrustedCertificate() {
+    return this == UNKNOWN_AUTHORITY || this == EXPIRED_CERTIFICATE || this == WRONG_HOST_NAME;
+  }
+
   /** Returns a message, followed by the advice for this mistake. */
   public String explain(String message, TlsNames names) {
     return Causes.withAdvice(message, advice(names));
