@@ -6,6 +6,7 @@ import static io.tenure.jdbc.DriverContract.stored;
 import static io.tenure.jdbc.DriverContract.swap;
 import static io.tenure.jdbc.DriverContract.tags;
 import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
 import static io.tenure.testkit.Eventually.throughout;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +19,7 @@ import io.tenure.cas.CasDriver;
 import io.tenure.internal.testkit.MySqlCommands;
 import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
+import io.tenure.testkit.TcpProxy;
 import io.tenure.testkit.server.MySqlPair;
 import io.tenure.testkit.server.ServerSetup;
 import io.tenure.testkit.server.Servers;
@@ -43,6 +45,7 @@ import org.junit.jupiter.api.Test;
 abstract class FailoverContract {
   private static final Duration TTL = Duration.ofSeconds(20);
   private static final Duration OLD_PRIMARY_TIMEOUT = Duration.ofSeconds(1);
+  private static final String TWO_PRIMARIES = "set read_only = ON on all servers but the primary";
 
   private final Store store;
   private final Deque<AutoCloseable> open = new ArrayDeque<>();
@@ -63,13 +66,15 @@ abstract class FailoverContract {
     return resource;
   }
 
+  private JdbcBackend backend(String hosts) {
+    return JdbcBackend.builder(MySqlCommands.url(store, hosts, "tenure"))
+        .maxTtl(TTL)
+        .oldPrimaryTimeout(OLD_PRIMARY_TIMEOUT)
+        .build();
+  }
+
   private CoordinationClient client(String hosts) {
-    JdbcBackend backend =
-        JdbcBackend.builder(MySqlCommands.url(store, hosts, "tenure"))
-            .maxTtl(TTL)
-            .oldPrimaryTimeout(OLD_PRIMARY_TIMEOUT)
-            .build();
-    return closing(CoordinationClient.builder(backend).leaseTtl(TTL).build());
+    return closing(CoordinationClient.builder(backend(hosts)).leaseTtl(TTL).build());
   }
 
   private CasDriver driver(JdbcBackend backend) throws Exception {
@@ -105,7 +110,7 @@ abstract class FailoverContract {
   }
 
   @Test
-  void aHolderLeavesAnOldPrimaryThatStillAcceptsWrites() throws Exception {
+  void aHolderLeavesAnOldPrimaryThatStillAcceptsWritesAndUsesNeitherServer() throws Exception {
     MySqlPair servers = closing(MySqlPair.start(store));
     String hosts = servers.replica().address() + "," + servers.primary().address();
     CoordinationClient client = client(hosts);
@@ -115,8 +120,48 @@ abstract class FailoverContract {
     servers.promote();
 
     assertThat(answer(before.lost())).isEqualTo(LossReason.STORE_REGRESSED);
+    eventually(
+        () ->
+            assertThat(catchThrowable(() -> client.cells().get("k")))
+                .hasMessageContaining(TWO_PRIMARIES));
+
+    asRoot(servers.replica(), "SET GLOBAL read_only = ON");
     assertThat(client.lock("x").acquire().token()).isGreaterThan(before.token());
     assertThat(client(servers.primary().address()).lock("x").tryAcquire()).isEmpty();
+  }
+
+  @Test
+  void aClientBeginsToUseAHostOnlyWhileNoOtherServerAcceptsWrites() throws Exception {
+    MySqlPair servers = closing(MySqlPair.start(store));
+    TcpProxy primary = closing(TcpProxy.to("127.0.0.1", servers.primary().port()));
+    String hosts = primary.address() + "," + servers.replica().address();
+    String twoNames = hosts + "," + servers.primary().address();
+    String reversed = servers.replica().address() + "," + primary.address();
+    CasDriver running = driver(backend(hosts));
+    String id = running.server().id();
+    assertThat(driver(backend(twoNames)).server().id()).isEqualTo(id);
+
+    asRoot(servers.replica(), "SET GLOBAL read_only = OFF");
+
+    assertThat(running.serverAtAddress()).contains(id);
+    for (String order : List.of(hosts, reversed)) {
+      assertFails(Outcome.NOT_DONE, TWO_PRIMARIES, () -> driver(backend(order)));
+    }
+  }
+
+  @Test
+  void aClientChoosesAgainAfterItsHostHasBeenNoPrimary() throws Exception {
+    MySqlPair servers = closing(MySqlPair.start(store));
+    StoreServer former = servers.primary();
+    CasDriver running = driver(backend(former.address() + "," + servers.replica().address()));
+    asRoot(former, "SET GLOBAL read_only = ON");
+    assertThat(catchThrowable(running::serverAtAddress))
+        .hasMessageContaining("no host is a primary");
+
+    servers.promote();
+    asRoot(former, "SET GLOBAL read_only = OFF");
+
+    assertThat(catchThrowable(running::serverAtAddress)).hasMessageContaining(TWO_PRIMARIES);
   }
 
   @Test
