@@ -60,10 +60,11 @@ public final class JdbcBackend implements Backend {
    *
    * @param url {@code jdbc:mysql://host/database}, {@code jdbc:mariadb://host/database}, {@code
    *     jdbc:sqlite:file} or {@code jdbc:h2:…}, with the driver's parameters if needed. The prefix
-   *     {@code jdbc:} is optional. If several hosts are separated by commas, clients use the host
-   *     that is not read-only
+   *     {@code jdbc:} is optional. If several hosts are separated by commas, clients use the one
+   *     server that is not read-only, and begin to use none while several accept writes
    * @return the backend
-   * @throws IllegalArgumentException if the URL is malformed, or the JDBC driver is missing
+   * @throws IllegalArgumentException if the URL is malformed, if the JDBC driver is missing, or if
+   *     it would ignore a parameter that concerns TLS or the place of the locks
    */
   public static JdbcBackend connect(String url) {
     return builder(url).build();

@@ -4,9 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
-import io.tenure.CoordinationClient;
 import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
@@ -19,7 +17,6 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,6 +34,8 @@ class JdbcAddressTest {
     "mysql://app:secret@db:3306/app?ssl-mode=REQUIRED, MySQL, jdbc:mysql://db:3306/app",
     "jdbc:mysql://[::1]:3306/app/?password=secret, MySQL, jdbc:mysql://[::1]:3306/app",
     "jdbc:mysql:///app?cloudSqlInstance=p:r:i&socketFactory=a.B, MySQL, jdbc:mysql:///app",
+    "mysql://db/app?port=3307&reconnect=true&azure.clientCertificatePath=a, MySQL, jdbc:mysql://db/app",
+    "sqlite:file:tenure.db?cache=private, SQLite, jdbc:sqlite:file:tenure.db",
     "'MariaDB://db-1,db-2/app', MariaDB, 'jdbc:mariadb://db-1,db-2/app'",
     "'jdbc:mariadb:sequential://a,b/app', MariaDB, 'jdbc:mariadb:sequential://a,b/app'"
   })
@@ -84,7 +83,17 @@ class JdbcAddressTest {
     "mariadb://db/app?certificate=me.pem, name a key store",
     "sqlite:tenure.db?trust=ca.pem, uses no TLS",
     "mysql://db/app?x=1&sslaccept=strict, parameter 'sslaccept'",
-    "mariadb://db/app?trustCertificateKeyStorePassword=canary, might ignore it",
+    "mariadb://db/app?trustCertificateKeyStorePassword=canary, would be ignored",
+    "mysql://db/app?useSSL=required, useSSL must be true or false",
+    "mysql://db/app?useSSL=false&requireSSL=true, requireSSL would be ignored",
+    "mysql://db/app&useSSL=true, before the question mark",
+    "mysql://db/app?serverTimezone=UTC;useSSL=true, separate the parameters with &",
+    "mysql://db/app?host=other, host:port",
+    "mysql://db:3306/app?port=3307, host:port",
+    "mariadb://db/app?port=3307, host:port",
+    "mysql://db/app?socket=/cloudsql/p:r:i, host:port",
+    "mysql://db/app?database=other, in the path",
+    "mariadb://db/app?currentSchema=locks, with the parameter schema",
     "mysql://db/app?maxTtl=30, a number and a unit",
     "mysql://db/app?maxTtl=2d, maxTtl must be from 1 s to one day",
     "mysql://db/app?allowTwoHoldersAfterDataLoss=yes, true or false",
@@ -107,47 +116,70 @@ class JdbcAddressTest {
     "mysql://db/app?oldPrimaryTimout=60s, oldPrimaryTimout, oldPrimaryTimeout",
     "sqlite:file:tenure.db?max_ttl=60s, max_ttl, maxTtl"
   })
-  void aNearMissOfASettingIsAProblem(String address, String written, String meant) {
-    assertThat(JdbcAddress.parse(address).problems())
-        .singleElement(STRING)
-        .contains("'" + written + "'", "did you mean " + meant + "?");
+  void aNearMissOfASettingIsRefused(String address, String written, String meant) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> JdbcAddress.parse(address))
+        .withMessageContainingAll("'" + written + "'", "did you mean " + meant + "?");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "useSSL=true, REQUIRED",
+    "useSSL=YES, REQUIRED",
+    "useSSL=1, REQUIRED",
+    "useSSL=true&verifyServerCertificate=true&trustCertificateKeyStoreUrl=file:ca, VERIFY_CA",
+    "useSSL=true&requireSSL=false, PREFERRED",
+    "useSSL=true&ssl-mode=DISABLED, DISABLED",
+    "useSSL=false&trustCertificateKeyStoreUrl=file:ca, DISABLED",
+    "trustCertificateKeyStoreUrl=file:ca, VERIFY_IDENTITY",
+    "clientCertificateKeyStoreUrl=file:me, REQUIRED",
+    "serverTimezone=UTC, PREFERRED"
+  })
+  void mySqlsDriverDoesWhatTheAddressAsksFor(String parameters, String mode) throws SQLException {
+    assertThat(sslModeOf("mysql://db/app?" + parameters)).isEqualTo(mode);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "useSSL=true, VERIFY_FULL",
+    "useSSL=TRUE, VERIFY_FULL",
+    "serverSslCert=ca.pem, VERIFY_FULL",
+    "keyStore=me.p12, VERIFY_FULL",
+    "serverSslCert=ca.pem&sslMode=verify-ca, VERIFY_CA"
+  })
+  void mariaDbsDriverDoesWhatTheAddressAsksFor(String parameters, String mode) throws SQLException {
+    assertThat(sslModeOf("mariadb://db/app?" + parameters)).isEqualTo(mode);
+  }
+
+  private static String sslModeOf(String text) throws SQLException {
+    JdbcAddress address = JdbcAddress.parse(text);
+    return Stream.of(address.driver().getPropertyInfo(address.urls().get(0), address.properties()))
+        .filter(property -> property.name.equals("sslMode"))
+        .findAny()
+        .orElseThrow()
+        .value;
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"mysql://db/app", "mariadb://db/app", "sqlite:tenure.db"})
-  void noParameterOfADriverIsTakenForANearMiss(String address) throws SQLException {
+  void noParameterThatADriverReadsIsRefused(String address) throws SQLException {
     JdbcAddress plain = JdbcAddress.parse(address);
     String all =
         Stream.of(plain.driver().getPropertyInfo(plain.urls().get(0), new Properties()))
+            .filter(property -> !property.name.equals("host"))
             .map(property -> property.name + "=1")
             .collect(joining("&"));
 
     assertThat(all).contains("&");
-    assertThat(JdbcAddress.parse(address + "?maxttl=1m&" + all).problems()).isEmpty();
+    assertThat(JdbcAddress.parse(address + "?maxttl=1m&" + all).product())
+        .isEqualTo(plain.product());
   }
 
   @Test
-  void aParameterThatChangesSqlitesFileIsAProblem(@TempDir Path directory)
-      throws InterruptedException {
-    String address = "sqlite:" + directory.resolve("t.db") + "?BUSY_TIMEOUT=9000&busy_timout=1";
-    try (CoordinationClient client = CoordinationClient.create(Backend.connect(address))) {
-      client.lock("a").acquire().close();
-
-      assertThat(directory.resolve("t.db?busy_timout=1")).exists();
-      assertThat(client.health().problems())
-          .singleElement(STRING)
-          .contains("parameter 'busy_timout'", "part of the file's name");
-    }
-  }
-
-  @Test
-  void aNearMissIsListedInTheHealth(@TempDir Path directory) throws InterruptedException {
-    try (CoordinationClient client =
-        CoordinationClient.create(Backend.connect("sqlite:" + directory.resolve("t.db?shema=x")))) {
-      client.lock("a").acquire().close();
-
-      assertThat(client.health().problems()).anyMatch(it -> it.contains("did you mean schema?"));
-    }
+  void aParameterThatWouldChangeSqlitesFileIsRefused() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> Backend.connect("sqlite:t.db?BUSY_TIMEOUT=9000&busy_timout=1"))
+        .withMessageContainingAll("parameter 'busy_timout'", "part of the file's name");
   }
 
   /** Users have copied the statement into migrations, so it must not change. */

@@ -70,7 +70,9 @@ class MySqlFirstConnectionTest {
   void aServerWithoutTls() {
     try (StoreServer server = start("--tls-version=")) {
       for (String driver : DRIVERS) {
-        refused(driver + "root@" + server.address() + "/tenure?tls=true", "offers no TLS");
+        for (String asks : List.of("tls=true", "useSSL=true", "useSSL=TRUE")) {
+          refused(driver + "root@" + server.address() + "/tenure?" + asks, "offers no TLS");
+        }
       }
     }
   }

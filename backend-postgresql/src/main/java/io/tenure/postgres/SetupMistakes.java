@@ -85,7 +85,8 @@ final class SetupMistakes {
           "Allow this client in pg_hba.conf, or if the server demands TLS, " + TLS.turnOn());
     }
     return state.equals("28P01") || says.contains("no password was provided")
-        ? Optional.of("Check the user and the password, as in postgresql://user:password@host")
+        ? Optional.of(
+            "Check the user and the password, as in postgresql://user:password@host/database")
         : Optional.empty();
   }
 }

@@ -4,13 +4,13 @@ import static io.tenure.internal.testkit.Logs.logOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.tenure.CoordinationClient;
 import io.tenure.spi.Backend;
 import io.tenure.spi.StoreAccess;
 import io.tenure.spi.StoreAddress;
 import java.sql.SQLException;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,47 +45,56 @@ class DatabaseAddressTest {
           postgresql://me:pw@/app?host=db         | jdbc:postgresql://db/app
           jdbc:postgresql:///app?cloudSqlInstance=p:r:i | jdbc:postgresql:///app
           postgresql://db/app?sslrootcert=system  | jdbc:postgresql://db/app
+          postgresql://postgres:pw@db             | jdbc:postgresql://db/postgres
+          postgresql://me@db?dbname=app           | jdbc:postgresql://db/app
+          postgres://me@db/app?pgbouncer=true&connection_limit=1&supa=base-pooler.x | jdbc:postgresql://db/app
+          postgres://me@db/app?sslsni=1&sslcompression=0&keepalives=1&accessLevel=a | jdbc:postgresql://db/app
+          postgres://me@db/app?options=-c%20search_path%3Da&schema=a&pollMillis=50  | jdbc:postgresql://db/app
+          jdbc:postgresql://db/app?azure.clientCertificatePath=a&password=a;ssl=b   | jdbc:postgresql://db/app
           """)
   void addressesWorkAsPeopleHaveThem(String address, String url) {
     DatabaseAddress parsed = DatabaseAddress.parse(address);
     assertThat(DatabaseAddress.url(parsed.hosts(), parsed.database())).isEqualTo(url);
-    assertThat(parsed.warnings()).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"sslfactory", "sslhostnameverifier"})
-  void aCheckThatReplacesTenuresGetsAWarning(String name) {
+  void aCheckThatWouldReplaceTenuresIsRefused(String name) {
     String address = "postgresql://db/app?" + name + "=com.example.Lenient";
 
-    assertThat(DatabaseAddress.parse(address).warnings()).isEmpty();
-    assertThat(DatabaseAddress.parse(address + "&trust=ca.pem").warnings())
-        .singleElement()
-        .asString()
-        .contains(name, "cannot tell whether the server is verified");
+    assertThat(DatabaseAddress.parse(address).properties()).containsKey(name);
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> DatabaseAddress.parse(address + "&trust=ca.pem"))
+        .withMessageContainingAll(name, "remove it");
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"require", "verify-full", "1", "on", "0"})
-  void aValueOfSslThatTheDriverTakesForFalseGetsAWarning(String value) throws SQLException {
-    String address = "postgresql://db/app?ssl=" + value;
-    DatabaseAddress parsed = DatabaseAddress.parse(address);
+  @CsvSource({
+    "ssl=require, REQUIRE",
+    "ssl=1, REQUIRE",
+    "ssl=On, REQUIRE",
+    "ssl=verify-full, VERIFY_FULL",
+    "ssl, VERIFY_FULL",
+    "ssl=, VERIFY_FULL",
+    "ssl=TRUE&sslcert=me.pem, VERIFY_FULL",
+    "ssl=false, PREFER",
+    "ssl=0, PREFER",
+    "ssl=require&sslmode=disable, DISABLE",
+    "sslcert=me.pem&sslkey=me.key, REQUIRE",
+    "sslrootcert=ca.pem, VERIFY_FULL",
+    "sslrootcert=system, VERIFY_FULL",
+    "sslrootcert=, PREFER",
+    "sslrootcert=ca.pem&sslmode=REQUIRE, VERIFY_CA",
+    "sslrootcert=ca.pem&ssl=require, VERIFY_CA",
+    "sslrootcert=system&sslmode=require, VERIFY_FULL",
+    "sslrootcert=ca.pem&sslmode=prefer, PREFER",
+    "sslmode=require, REQUIRE",
+    "sslmode=require&tls=true, VERIFY_FULL"
+  })
+  void theDriverDoesWhatTheAddressAsksFor(String parameters, SslMode mode) throws SQLException {
+    DatabaseAddress address = DatabaseAddress.parse("postgresql://db/app?" + parameters);
 
-    assertThat(SslMode.of(parsed.properties())).isEqualTo(SslMode.PREFER);
-    assertThat(parsed.warnings()).singleElement().asString().contains("sslmode=verify-full");
-    assertThat(DatabaseAddress.parse(address + "&sslmode=disable").warnings()).isEmpty();
-    assertThat(DatabaseAddress.parse(address + "&trust=ca.pem").warnings()).isEmpty();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"ssl", "ssl=", "ssl=true", "ssl=TRUE", "ssl=false", "ssl=False"})
-  void aValueOfSslThatTheDriverKnowsDecidesWhetherARootCertificateProtects(String parameter)
-      throws SQLException {
-    String address = "postgresql://db/app?" + parameter;
-    DatabaseAddress withRoot = DatabaseAddress.parse(address + "&sslrootcert=ca.pem");
-
-    assertThat(DatabaseAddress.parse(address).warnings()).isEmpty();
-    assertThat(withRoot.warnings())
-        .hasSize(SslMode.of(withRoot.properties()).verifyCertificate() ? 0 : 1);
+    assertThat(SslMode.of(address.properties())).isEqualTo(mode);
   }
 
   @Test
@@ -112,15 +121,6 @@ class DatabaseAddressTest {
     assertThat(address).hasToString("db/app");
   }
 
-  @Test
-  void securityParametersThatTheDriverLacksAreNamed() {
-    DatabaseAddress address =
-        DatabaseAddress.parse(
-            "postgresql://db?sslcrl=a.crl&channel_binding=require&ssl_min_protocol_version=TLSv1.3");
-    assertThat(address.ignoredProtections()).containsExactly("ssl_min_protocol_version", "sslcrl");
-    assertThat(address.ignoredProtections()).allMatch(name -> PGProperty.forName(name) == null);
-  }
-
   @ParameterizedTest
   @ValueSource(
       strings = {"channel_binding", "gssencmode", "krbsrvname", "require_auth", "sslnegotiation"})
@@ -134,13 +134,15 @@ class DatabaseAddressTest {
   }
 
   @Test
-  void noParameterOfTheDriverIsTakenForANearMiss() {
-    for (PGProperty property : PGProperty.values()) {
-      assertThat(
-              DatabaseAddress.parse("postgresql://db?" + property.getName() + "=require")
-                  .warnings())
-          .noneMatch(warning -> warning.contains("did you mean"));
-    }
+  void noParameterThatTheDriverReadsIsRefused() {
+    assertThat(Stream.of(PGProperty.values()).map(PGProperty::getName))
+        .filteredOn(name -> !name.equals("service"))
+        .allSatisfy(
+            name ->
+                assertThat(
+                        DatabaseAddress.parse("postgresql://db/app?" + name + "=require")
+                            .properties())
+                    .containsKey(name));
   }
 
   @Test
@@ -176,6 +178,15 @@ class DatabaseAddressTest {
   @ParameterizedTest
   @CsvSource({
     "db?sslmode=verify, sslmode must be",
+    "db?ssl=no-verify, ssl must be",
+    "me@db, add /postgres",
+    "me:pw@db:5432/?sslmode=require, add /postgres",
+    "db?user=me, add /postgres",
+    "me@db?dbname=, add /postgres",
+    "db/app&sslmode=require, before the question mark",
+    "db/app;ssl=true, before the question mark",
+    "db/app?pgbouncer=true?sslmode=require, separate the parameters with &",
+    "db/app?user=me;sslmode=require, separate the parameters with &",
     "db?pollMillis=1s, pollMillis must be",
     "db?pollMillis=5, pollMillis must be",
     "db:99999, port",
@@ -200,22 +211,31 @@ class DatabaseAddressTest {
 
   @ParameterizedTest
   @CsvSource({
-    "sslcrl=a.crl, sslcrl does not protect",
-    "sslmode=require&sslrootcert=ca.pem, add sslmode=verify-full",
-    "truts=ca.pem, did you mean trust?",
-    "root=team, use schema",
-    "port=6432, port is ignored",
-    "shema=locks, is unknown: did you mean schema?",
+    "sslcrl=a.crl, To ask for TLS",
+    "requirepeer=postgres, To ask for TLS",
+    "ssl_min_protocol_version=TLSv1.3, To ask for TLS",
+    "useSSL=true, To ask for TLS",
+    "amp;sslmode=require, To ask for TLS",
+    "sslaccept=strict, To ask for TLS",
     "sslMode=verify-full, did you mean sslmode?",
     "ssl-mode=verify-full, did you mean sslmode?",
-    "Schema=locks, did you mean schema?",
-    "poll_millis=100, did you mean pollMillis?"
+    "truts=ca.pem, did you mean trust?",
+    "poll_millis=100, did you mean pollMillis?",
+    "host=other, host:port",
+    "hostaddr=10.0.0.1, host:port",
+    "port=6432, host:port",
+    "service=shop, host:port",
+    "database=shop, in the path",
+    "root=team, with the parameter schema",
+    "search_path=locks, with the parameter schema",
+    "currentschema=locks, with the parameter schema",
+    "shema=locks, with the parameter schema",
+    "Schema=locks, with the parameter schema"
   })
-  void aParameterWithoutEffectIsAProblemInHealth(String parameters, String problem) {
-    try (CoordinationClient client =
-        CoordinationClient.create(PostgresBackend.connect("postgresql://db/app?" + parameters))) {
-      assertThat(client.health().problems()).singleElement().asString().contains(problem);
-    }
+  void aParameterThatMustNotBeIgnoredIsRefused(String parameter, String remedy) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> PostgresBackend.connect("postgresql://db/app?" + parameter))
+        .withMessageContainingAll("would be ignored", remedy);
   }
 
   @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.tenure.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -80,17 +81,22 @@ class CommandLineTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "sslpassword, postgresql://127.0.0.1:1/app?sslpassword=hunter2",
-    "sentinelPassword, redis://127.0.0.1:1?sentinelMaster=m&sentinelPassword=hunter2",
-    "keyStorePassword, mariadb://127.0.0.1:1/app?keyStorePassword=hunter2",
-    "password2, mysql://127.0.0.1:1/app?password2=hunter2"
-  })
-  void aSecretInTheAddressCausesAWarningOnlyOnTheCommandLine(String parameter, String address) {
-    Store store = parse("list", "--store", address).store();
+  @ValueSource(
+      strings = {
+        "postgresql://127.0.0.1:1/app?sslpassword=hunter2",
+        "postgresql://127.0.0.1:1/app?azure.clientSecret=hunter2",
+        "redis://127.0.0.1:1?sentinelMaster=m&sentinelPassword=hunter2",
+        "mariadb://127.0.0.1:1/app?keyStorePassword=hunter2",
+        "mysql://127.0.0.1:1/app?password2=hunter2",
+        "mongodb://127.0.0.1:1/app?authMechanism=MONGODB-AWS&authMechanismProperties=AWS_SESSION_TOKEN:hunter2",
+        "sqlite:file:tenure.db?key=hunter2"
+      })
+  void aSecretInTheAddressIsRefusedOnlyOnTheCommandLine(String address) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> parse("list", "--store", address))
+        .withMessageContaining("TENURE_STORE")
+        .withMessageNotContaining("hunter2");
 
-    assertThat(store.warning().orElseThrow()).contains(parameter, "TENURE_STORE");
-    assertThat(store.warning() + store.place()).doesNotContain("hunter2");
     Arguments hidden = Arguments.parse(new CommandLine("list"), Map.of("TENURE_STORE", address));
     assertThat(hidden.store().warning()).isEmpty();
     assertThat(hidden.store().place()).doesNotContain("hunter2");

@@ -238,13 +238,18 @@ class FirstConnectionTest {
         Connection owner = DriverManager.getConnection(secured.url());
         Statement statement = owner.createStatement()) {
       statement.execute("CREATE USER app PASSWORD 'canary'");
-      String app = "postgresql://app:canary@" + secured.address();
+      String app = "postgresql://app:canary@" + secured.address() + "/postgres";
       String trust = "?sslmode=verify-full&sslrootcert=" + authority;
       String all = trust + "&sslcert=" + certificate + "&sslkey=" + key;
       refused(app + trust, "valid client certificate", "sslcert=FILE");
       refused(app + "?sslmode=disable", "no encryption", "sslmode=verify-full");
       refused("postgresql://" + plain.address() + trust, "does not support SSL", "remove sslmode");
+      for (String asks : List.of("ssl=require", "ssl=1", "sslrootcert=" + authority)) {
+        refused("postgresql://" + plain.address() + "?" + asks, "does not support SSL");
+      }
       refused(app + "?sslmode=verify-full&sslrootcert=" + foreign, "PKIX", "sslrootcert=FILE");
+      refused(app + "?sslmode=require&sslrootcert=" + foreign, "PKIX", "sslrootcert=FILE");
+      refused(app.replace("127.0.0.1", "localhost") + "?sslrootcert=" + authority, "another host");
       refused(app.replace("127.0.0.1", "localhost") + all, "for another host");
       refused(app.replace("canary", "canary2") + all, "authentication failed", "Check the user");
       unavailable(app.replace(":canary", "") + all, "no password", "user:password@host");

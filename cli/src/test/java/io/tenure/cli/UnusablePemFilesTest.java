@@ -81,7 +81,7 @@ class UnusablePemFilesTest {
         Connection owner = DriverManager.getConnection(server.url());
         Statement statement = owner.createStatement()) {
       statement.execute("CREATE USER app SUPERUSER");
-      String app = "postgresql://app@" + server.address() + "?sslmode=require";
+      String app = "postgresql://app@" + server.address() + "/postgres?sslmode=require";
       assertAll(
           () -> checkTrust(server.url() + "&trust=", server),
           () -> check(app + "&sslkey=" + key + "&sslcert=", chain, key, "no certificate"),
@@ -89,7 +89,7 @@ class UnusablePemFilesTest {
           () -> hidesTheKey(app + "&sslcert=" + chain + "&sslkey="),
           () -> hidesTheKey(app + "&sslkey=" + key + "&sslcert="),
           () -> hidesTheKey(server.url() + "&sslmode=verify-full&sslrootcert="),
-          () -> leads(server.url() + "&sslmode=require&sslrootcert=" + key),
+          () -> leads(server.url() + "&sslmode=prefer&sslrootcert=" + key),
           () -> leads(server.url() + "&sslmode=disable&sslcert=" + key + "&sslkey=" + chain));
     }
   }

@@ -41,6 +41,10 @@ public record Address(
   private static final Pattern PASSWORD =
       Pattern.compile("(?i)(password|passwd|pwd|;pass)\\s*(=|%3D)");
 
+  /** Matches a parameter for TLS behind a wrong separator. */
+  private static final Pattern HIDDEN_TLS =
+      Pattern.compile("(?i)[?&;,\\s](use|require)?(ssl|tls|trust|certificate)[\\w-]*=");
+
   /**
    * A parameter of the query.
    *
@@ -137,6 +141,11 @@ public record Address(
   /** Returns whether a text contains {@code password=} or a synonym. */
   public static boolean labelsPassword(String text) {
     return PASSWORD.matcher(text).find();
+  }
+
+  /** Returns whether a path or a value has swallowed a parameter for TLS, as in "app&tls=true". */
+  static boolean hidesTls(String text) {
+    return HIDDEN_TLS.matcher(text).find();
   }
 
   /** Decodes percent escapes. A plus sign stays, as in any URI. */

@@ -77,6 +77,9 @@ public record AddressForm(
     if (Address.labelsPassword(address.location()) || Address.labelsPassword(user)) {
       throw mistake(address, "a password appears in the user's name, the hosts or the path");
     }
+    if (Address.hidesTls(address.location())) {
+      throw mistake(address, "a parameter for TLS stands before the question mark");
+    }
     if (!path.isEmpty() && !address.path().matches(path)) {
       throw mistake(address, "the path after the hosts is wrong");
     }
