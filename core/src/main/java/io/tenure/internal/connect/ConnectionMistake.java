@@ -75,6 +75,13 @@ public enum ConnectionMistake {
         : Optional.empty();
   }
 
+  /** Returns whether a failure proves that the client has rejected a server's certificate. */
+  public static boolean isUntrustedCertificate(Throwable failure) {
+    return shownBy(failure)
+        .filter(List.of(UNKNOWN_AUTHORITY, EXPIRED_CERTIFICATE, WRONG_HOST_NAME)::contains)
+        .isPresent();
+  }
+
   private static boolean has(List<Throwable> chain, Class<?>... types) {
     return Stream.of(types).anyMatch(type -> chain.stream().anyMatch(type::isInstance));
   }
@@ -91,11 +98,6 @@ public enum ConnectionMistake {
       case NOTHING_LISTENS, UNKNOWN_HOST, HANG_UP, OTHER_SERVER -> false;
       default -> true;
     };
-  }
-
-  /** Returns whether the client has rejected the server's certificate. */
-  public boolean isUntrustedCertificate() {
-    return this == UNKNOWN_AUTHORITY || this == EXPIRED_CERTIFICATE || this == WRONG_HOST_NAME;
   }
 
   /** Returns a message, followed by the advice for this mistake. */

@@ -103,7 +103,7 @@ public final class FirstContact {
     // Some clients use a SOCKS proxy and others bypass it, so a probe might take another path.
     boolean hasProxy = System.getProperty("socksProxyHost") != null;
     if (hasConnected || isUnreachable || hasProxy || failure.outcome() == Outcome.REFUSED) {
-      return completedFuture(explain(failure, servers.size() == 1));
+      return completedFuture(explain(failure, false));
     }
     return examine(probe, servers)
         .thenApply(
