@@ -75,6 +75,16 @@ class DroppedChrootTest extends StoreTest {
   }
 
   @Test
+  void aFrameworkThatHasNeverConnectedIsNotAskedForItsChroot() throws Exception {
+    server.stop();
+    CuratorFrameworkFactory.Builder copy = CuratorFrameworkFactory.builder();
+
+    new FrameworkSettings(curatorWithLongTimeout(server.connectString())).copyTo(copy);
+
+    assertThat(copy.getEnsembleProvider().getConnectionString()).isEqualTo(server.connectString());
+  }
+
+  @Test
   void aSlashAloneIsNoChroot() throws Exception {
     ZooKeeperBackend.Builder builder = ZooKeeperBackend.builder(framework("/"));
     answer(startedWithLongTimeout(builder).openSession());
