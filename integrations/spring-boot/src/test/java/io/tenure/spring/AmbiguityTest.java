@@ -1,5 +1,7 @@
 package io.tenure.spring;
 
+import static io.tenure.internal.spring.Refusals.assertRefused;
+import static io.tenure.internal.spring.Refusals.assertStarts;
 import static io.tenure.spring.TenureAutoConfigurationTest.health;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,11 +12,14 @@ import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.internal.spring.SetupFailureAnalyzer;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Scheduled;
@@ -144,27 +149,37 @@ class AmbiguityTest {
     public void run() {}
   }
 
+  @Lazy
+  static class LazyListening extends Listening {}
+
+  @ParameterizedTest
+  @ValueSource(classes = {Listening.class, LazyListening.class})
+  void aJobThatListensForEventsIsRefused(Class<?> job) {
+    assertRefused(application.withUserConfiguration(job), ".run()", "is also an @EventListener");
+  }
+
   @Test
-  void aJobThatListensForEventsIsAProblemUnlessItIsLocked() {
-    application
-        .withBean(Listening.class)
-        .run(context -> assertThat(health(context)).contains("is also an @EventListener"));
-    application
-        .withBean(ListeningUnderALock.class)
-        .run(context -> assertThat(health(context)).doesNotContain("@EventListener"));
+  void aLockedJobMayListenForEvents() {
+    assertStarts(application.withBean(ListeningUnderALock.class));
   }
 
   static class Twice extends Job {
     @Override
-    @Scheduled(fixedRate = 1_000)
-    @LeaderScheduled(name = "reports", every = "1s")
+    @Scheduled(cron = "${old:0 0 2 * * *}")
+    @LeaderScheduled(name = "reports", every = "${new:1s}")
     void run() {}
   }
 
-  @Test
-  void aMethodThatSpringSchedulesTooIsAProblem() {
-    application
-        .withBean(Twice.class)
-        .run(context -> assertThat(health(context)).contains("is also @Scheduled"));
+  @Lazy
+  static class LazyTwice extends Twice {}
+
+  @ParameterizedTest
+  @ValueSource(classes = {Twice.class, LazyTwice.class})
+  void aMethodThatSpringSchedulesTooIsRefusedUnlessOneOfTheTwoIsOff(Class<?> job) {
+    ApplicationContextRunner both = application.withUserConfiguration(job);
+
+    assertRefused(both, "Twice.run()", "is also @Scheduled");
+    assertStarts(both.withPropertyValues("old=-"));
+    assertStarts(both.withPropertyValues("new=-"));
   }
 }

@@ -15,6 +15,9 @@ import org.springframework.util.ClassUtils;
 
 /** Looks at the application's beans without creating a lazy one, whose creation may fail. */
 public final class KnownBeans {
+  /** The name of a bean that exists only if a {@code SpringApplication} started the context. */
+  public static final String STARTED_BY_BOOT = "springApplicationArguments";
+
   private KnownBeans() {}
 
   /** Returns the names of a type's beans. One that does not exist yet has its declared type. */
@@ -42,13 +45,19 @@ public final class KnownBeans {
 
   /** Tells whether the application has a client of MongoDB, or Spring Data's factory for one. */
   public static boolean includeMongo(ApplicationContext context) {
+    return !ofMongo(context).isEmpty();
+  }
+
+  /** Returns the names of those clients and factories. */
+  public static List<String> ofMongo(ApplicationContext context) {
     ClassLoader loader = context.getClassLoader();
     return Stream.of(
             "com.mongodb.client.MongoClient",
             Libraries.REACTIVE_MONGO_CLIENT,
             "org.springframework.data.mongodb.MongoDatabaseFactory")
         .filter(type -> ClassUtils.isPresent(type, loader))
-        .anyMatch(type -> !names(context, ClassUtils.resolveClassName(type, loader)).isEmpty());
+        .flatMap(type -> names(context, ClassUtils.resolveClassName(type, loader)).stream())
+        .toList();
   }
 
   public static boolean isPrimary(ConfigurableListableBeanFactory beans, String name) {

@@ -6,6 +6,10 @@ import org.jspecify.annotations.Nullable;
 public final class SetupException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
 
+  public SetupException(String message) {
+    super(message);
+  }
+
   public SetupException(@Nullable String message, @Nullable Throwable cause) {
     super(message, cause);
   }

@@ -4,6 +4,8 @@ import io.tenure.internal.spring.AnnotatedMethods;
 import io.tenure.internal.spring.store.TestStores;
 import io.tenure.spring.LeaderScheduled;
 import io.tenure.spring.WithLock;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -14,18 +16,18 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 final class EarlyBeans {
   private EarlyBeans() {}
 
-  /** Returns a warning for each such bean. Call this before the first bean is processed. */
-  static List<String> warnings(ConfigurableListableBeanFactory beans) {
-    List<String> warnings = new ArrayList<>();
+  /** Returns a refusal for each such bean. Call this before the first bean is processed. */
+  static List<String> refusals(ConfigurableListableBeanFactory beans) {
+    List<String> refusals = new ArrayList<>();
     for (String name : beans.getSingletonNames()) {
       List<String> effects = mayBeMock(beans, name) ? List.of() : effects(beans, name);
       if (!effects.isEmpty()) {
-        warnings.add(
+        refusals.add(
             "the bean '%s' was created before Tenure could process it, so %s. Usually a post-processor needs the bean: give that one an ObjectProvider or a @Lazy reference, and make its @Bean method static"
                 .formatted(name, String.join(", and ", effects)));
       }
     }
-    return warnings;
+    return refusals;
   }
 
   /** Spring's test framework registers its mocks early, but nothing depends on them yet. */
@@ -39,15 +41,22 @@ final class EarlyBeans {
     if (bean != null) {
       Class<?> type = AopProxyUtils.ultimateTargetClass(bean);
       if (AnnotatedMethods.existIn(type, WithLock.class)) {
-        effects.add("its methods with @WithLock take no lock");
+        effects.add("its methods with @WithLock take no lock " + names(type, WithLock.class));
       }
       if (AnnotatedMethods.existIn(type, LeaderScheduled.class)) {
-        effects.add("its methods with @LeaderScheduled never run");
+        effects.add("its methods with @LeaderScheduled never run " + names(type, LeaderScheduled.class));
       }
       if (!(bean instanceof FactoryBean) && LeaderBean.annotationOf(beans, name).isPresent()) {
         effects.add("@LeaderOnly never starts it");
       }
     }
     return effects;
+  }
+
+  private static List<String> names(Class<?> type, Class<? extends Annotation> annotation) {
+    return AnnotatedMethods.ofReadable(type, annotation).keySet().stream()
+        .map(Method::getName)
+        .sorted()
+        .toList();
   }
 }

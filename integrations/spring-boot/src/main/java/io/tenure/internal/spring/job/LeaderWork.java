@@ -4,6 +4,7 @@ import io.tenure.CoordinationClient;
 import io.tenure.SingletonTask;
 import io.tenure.internal.spring.SetupException;
 import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.util.ClassUtils;
 
 /** A job or a bean that runs only in the leader of its own election. */
 interface LeaderWork {
@@ -16,6 +17,14 @@ interface LeaderWork {
 
   /** Says for error messages where the work is declared. */
   String origin();
+
+  /** Returns the application's class that declares the work. */
+  default Class<?> annotatedClass() {
+    return ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean()));
+  }
+
+  /** Makes the checks that need other beans, but no database. The caller holds no lock. */
+  default void checkSetup() {}
 
   /** Makes the checks that need other beans or a database. The caller holds no lock. */
   default void prepare() {}

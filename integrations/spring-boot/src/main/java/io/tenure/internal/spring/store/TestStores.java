@@ -25,6 +25,14 @@ public final class TestStores {
 
   private TestStores() {}
 
+  /**
+   * Returns whether a context is one of Spring's test framework, or was not started by a {@code
+   * SpringApplication}. That is all that can be seen of an {@code ApplicationContextRunner}.
+   */
+  public static boolean mayBeTest(ApplicationContext context) {
+    return context.containsBean(MARKER) || !context.containsBean(KnownBeans.STARTED_BY_BOOT);
+  }
+
   public static Optional<Backend> find(ApplicationContext context, Optional<DataSource> source) {
     if (!context.containsBean(MARKER)) {
       return Optional.empty();

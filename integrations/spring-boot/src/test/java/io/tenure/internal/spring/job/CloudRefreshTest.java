@@ -6,15 +6,19 @@ import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.Jobs;
 import io.tenure.LeaderLatch;
+import io.tenure.spring.CurrentLease;
 import io.tenure.spring.LeaderOnly;
 import io.tenure.spring.LeaderScheduled;
 import io.tenure.spring.LeadershipEvent;
 import io.tenure.spring.TenureAutoConfiguration;
+import io.tenure.spring.WithLock;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -27,7 +31,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.beans.factory.support.AbstractBeanDefinition;
+import org.springframework.beans.factory.support.BeanDefinitionBuilder;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
@@ -374,6 +382,53 @@ class CloudRefreshTest {
                   () ->
                       assertThat(steps.taken())
                           .containsExactly("gained", "start", "stop", "gained", "start"));
+            });
+  }
+
+  @ConfigurationProperties("cleanup")
+  static class Cleanup {
+    @Autowired private Steps steps;
+    private int days = 30;
+
+    public void setDays(int days) {
+      this.days = days;
+    }
+
+    @LeaderScheduled(name = "cleanup", cron = "0 0 0 1 1 *")
+    @WithLock(name = "files", waitFor = "1m")
+    public void run() {
+      steps.taken().add(days + " days under " + CurrentLease.get().name());
+    }
+  }
+
+  @Test
+  void theJobOfAProxiedPropertiesBeanGoesOnWithTheNewValues() {
+    String properties = "org.springframework.cloud.context.properties.ConfigurationProperties";
+    Class<?> rebinder = ClassUtils.resolveClassName(properties + "Rebinder", cloud);
+    application(Cleanup.class)
+        .withPropertyValues("tenure.renew-every=50ms")
+        .withBean(ClassUtils.resolveClassName(properties + "Beans", cloud))
+        .withInitializer(
+            context ->
+                ((BeanDefinitionRegistry) context)
+                    .registerBeanDefinition(
+                        "rebinder",
+                        BeanDefinitionBuilder.rootBeanDefinition(rebinder)
+                            .setAutowireMode(AbstractBeanDefinition.AUTOWIRE_CONSTRUCTOR)
+                            .getBeanDefinition()))
+        .run(
+            context -> {
+              Jobs jobs = context.getBean(CoordinationClient.class).jobs();
+              context.getBean(CoordinationClient.class).latches().get(0).await();
+              for (int days : List.of(7, 8)) {
+                TestPropertyValues.of("cleanup.days=" + days).applyTo(context);
+                ReflectionTestUtils.invokeMethod(context.getBean("rebinder"), "rebind");
+                jobs.awaitRun("cleanup", jobs.runNow("cleanup"), Duration.ofMinutes(2));
+              }
+
+              assertThat(steps.taken()).containsExactly("7 days under files", "8 days under files");
+              assertThat(elections(context)).containsExactly("cleanup");
+              assertThat(problems(context)).isEmpty();
             });
   }
 }

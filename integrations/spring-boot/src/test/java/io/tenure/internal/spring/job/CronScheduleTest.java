@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
+import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.scheduling.support.CronExpression;
 
 class CronScheduleTest {
   @ParameterizedTest
@@ -79,7 +81,7 @@ class CronScheduleTest {
   void whatNoDateMatchesIsRefusedAndRareDatesAreNot() {
     assertThatThrownBy(() -> CronSchedule.of("0 0 0 30 2 *", "UTC"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith("cron = \"0 0 0 30 2 *\": no date matches");
+        .hasMessageContainingAll("0 0 0 30 2 *", "no date matches");
 
     Instant leapDay = Instant.parse("2028-02-29T00:00:00Z");
     assertThat(CronSchedule.of("0 0 0 29 2 *", "UTC").next(leapDay.minus(Duration.ofDays(700))))
@@ -90,5 +92,66 @@ class CronScheduleTest {
   @Test
   void aDashSwitchesAJobOff() {
     assertThat(CronSchedule.of("-", "UTC")).isSameAs(Schedule.never());
+  }
+
+  @Test
+  void theNearestWeekdayIsDueInEveryMonth() {
+    Schedule payroll = CronSchedule.ofAttribute("0 0 9 28W * *", "UTC");
+    Instant due = Instant.parse("2027-01-01T00:00:00Z");
+    for (int month = 0; month < 60; month++) {
+      due = payroll.next(due);
+      assertThat(due.atZone(ZoneOffset.UTC).getMonthValue()).isEqualTo(month % 12 + 1);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          0 */5 * * *         | six fields
+          0 */90 * * * *      | the field 'minute'
+          0 0 2 * * SUN/2     | list the days
+          0 0 2 * * 7/1       | list the days
+          0 0 2 * * MON,sun/3 | list the days
+          0 0 2 * * 0-SUN     | list the days
+          0 0 2 * * SUN-7     | list the days
+          """)
+  void whatWouldNotMeanTheSameAsInSpringIsRefused(String cron, String reason) {
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> CronSchedule.of(cron, "UTC"))
+        .withMessageContainingAll(cron, reason);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"2-6", "1", "MON,6", "5#2", "6L", "L"})
+  void onlyTheAttributeRefusesTheDaysOfQuartz(String days) {
+    String cron = "0 0 9 ? * " + days;
+
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> CronSchedule.ofAttribute(cron, "UTC"))
+        .withMessageContainingAll(cron, "replace the ? with *");
+    Instant now = Instant.parse("2027-01-01T00:00:00Z");
+    assertThat(CronSchedule.of(cron, "UTC").next(now))
+        .isEqualTo(CronSchedule.ofAttribute(cron.replace('?', '*'), "UTC").next(now));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "0 0 9 ? * MON-FRI",
+        "0 0 9 ? * FRI#2",
+        "0 0 9 ? * 0-4",
+        "0 0 9 ? * 1-7",
+        "0 0 9 1 * ?",
+        "0 0 9 * * 1-7/2",
+        "0 0 9 * * 0/2",
+        "@daily"
+      })
+  void daysThatHaveOneMeaningKeepThatOfSpring(String cron) {
+    ZonedDateTime now = ZonedDateTime.parse("2027-01-01T12:00:00Z");
+
+    assertThat(CronSchedule.ofAttribute(cron, "UTC").next(now.toInstant()))
+        .isEqualTo(CronExpression.parse(cron).next(now).toInstant());
   }
 }

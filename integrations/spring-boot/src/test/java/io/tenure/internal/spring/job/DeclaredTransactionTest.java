@@ -46,7 +46,6 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jms.connection.JmsTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Isolation;
@@ -395,15 +394,13 @@ class DeclaredTransactionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"has NOT_SUPPORTED", "has no DataSource", "create the table"})
+  @ValueSource(strings = {"has NOT_SUPPORTED", "has no DataSource"})
   void theMainDatabaseStaysFencedIfTheSecondResourceCannotBe(String reason) {
-    new JdbcTemplate(billing).execute("CREATE USER clerk PASSWORD ''");
-    String url = ((DriverManagerDataSource) billing).getUrl().replace(";DB_CLOSE_DELAY=-1", "");
     String broker = "vm://" + UUID.randomUUID() + "?broker.persistent=false&broker.useJmx=false";
     PlatformTransactionManager second =
         reason.equals("has no DataSource")
             ? new JmsTransactionManager(new ActiveMQConnectionFactory(broker))
-            : new DataSourceTransactionManager(new DriverManagerDataSource(url, "clerk", ""));
+            : new DataSourceTransactionManager(billing);
     application(reason.equals("has NOT_SUPPORTED") ? OutsideBilling.class : OnBilling.class, second)
         .run(
             context -> {

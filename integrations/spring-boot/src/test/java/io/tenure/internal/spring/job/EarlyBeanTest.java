@@ -1,5 +1,6 @@
 package io.tenure.internal.spring.job;
 
+import static io.tenure.internal.spring.Refusals.assertRefused;
 import static io.tenure.testkit.Eventually.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -78,21 +79,20 @@ class EarlyBeanTest {
   }
 
   @Test
-  void aBeanThatComesTooEarlyIsNamedWithWhatDoesNotWork() {
-    application
-        .withBean(TestStores.MARKER, String.class, () -> "as under Spring's test framework")
-        .withBean("users", Users.class)
-        .withBean(OrderedFilter.class)
-        .run(
-            context ->
-                assertThat(context.getBean(LeaderScheduledTasks.class).problems())
-                    .singleElement()
-                    .asString()
-                    .contains("'users'", "take no lock", "never run", "@LeaderOnly never starts"));
+  void aBeanThatComesTooEarlyIsRefusedWithWhatWouldNotWork() {
+    assertRefused(
+        application
+            .withBean(TestStores.MARKER, String.class, () -> "as under Spring's test framework")
+            .withBean("users", Users.class)
+            .withBean(OrderedFilter.class),
+        "'users'",
+        "take no lock [expire]",
+        "never run [expire]",
+        "@LeaderOnly never starts");
   }
 
   @Test
-  void aMockThatATestRegistersGetsNoWarning() {
+  void aMockThatATestRegistersIsNoMistake() {
     application
         .withBean(TestStores.MARKER, String.class, () -> "as under Spring's test framework")
         .withInitializer(

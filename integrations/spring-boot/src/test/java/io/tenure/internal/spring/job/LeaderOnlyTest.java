@@ -1,5 +1,6 @@
 package io.tenure.internal.spring.job;
 
+import static io.tenure.internal.spring.Refusals.assertRefused;
 import static io.tenure.internal.testkit.Logs.logOf;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,6 +29,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.Lifecycle;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Scheduled;
 
@@ -270,15 +272,13 @@ class LeaderOnlyTest {
     void send() {}
   }
 
-  @Test
-  void theAnnotationOnAnOrdinaryMethodIsAProblem() {
-    application
-        .withBean(Outbox.class)
-        .run(
-            context ->
-                assertThat(context.getBean(LeaderScheduledTasks.class).problems())
-                    .singleElement()
-                    .asString()
-                    .contains("Outbox.send()", "every replica", "@LeaderScheduled"));
+  @Lazy
+  static class LazyOutbox extends Outbox {}
+
+  @ParameterizedTest
+  @ValueSource(classes = {Outbox.class, LazyOutbox.class})
+  void theAnnotationOnAnOrdinaryMethodIsRefused(Class<?> bean) {
+    assertRefused(
+        application.withUserConfiguration(bean), "Outbox.send()", "every replica", "@LeaderScheduled");
   }
 }

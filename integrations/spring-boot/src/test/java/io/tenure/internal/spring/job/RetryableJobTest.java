@@ -1,5 +1,7 @@
 package io.tenure.internal.spring.job;
 
+import static io.tenure.internal.spring.Refusals.assertRefused;
+import static io.tenure.internal.spring.Refusals.assertStarts;
 import static io.tenure.internal.spring.job.FencedJobs.application;
 import static io.tenure.internal.spring.job.FencedJobs.database;
 import static io.tenure.internal.spring.job.FencedJobs.invoices;
@@ -7,7 +9,9 @@ import static io.tenure.internal.spring.job.FencedJobs.problems;
 import static io.tenure.internal.spring.job.FencedJobs.succeeds;
 import static io.tenure.internal.spring.job.FencedJobs.write;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.internal.spring.job.FencedJobs.Job;
 import io.tenure.spring.LeaderScheduled;
@@ -16,6 +20,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.context.annotation.Lazy;
 import org.springframework.dao.ConcurrencyFailureException;
 import org.springframework.resilience.annotation.EnableResilientMethods;
 import org.springframework.resilience.annotation.Retryable;
@@ -55,17 +60,49 @@ class RetryableJobTest {
     }
   }
 
+  @Lazy
+  static class LazyJoins extends Joins {}
+
+  @Lazy
+  static class LazySeparate extends Separate {}
+
+  static class OnSecondDatabase {
+    @LeaderScheduled(name = "job", cron = "0 0 0 1 1 *", fenced = true)
+    @Retryable(delay = 1)
+    @Transactional("billing")
+    public void run() {}
+  }
+
   @ParameterizedTest
-  @ValueSource(classes = {Joins.class, OnClass.class})
-  void aRetryInsideTheGuardedTransactionGetsAWarningAtStartup(Class<?> job) {
-    application(job, main)
+  @ValueSource(classes = {Joins.class, OnClass.class, LazyJoins.class})
+  void aRetryInsideTheGuardedTransactionIsRefusedIfRetriesAreEnabled(Class<?> job) {
+    assertRefused(
+        application(job, main).withUserConfiguration(Retries.class),
+        ".run(",
+        "@Retryable",
+        "REQUIRES_NEW",
+        "attempts");
+    assertStarts(application(job, main));
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {LazySeparate.class, OnSecondDatabase.class})
+  void aRetryThatGetsANewTransactionStarts(Class<?> job) {
+    assertStarts(application(job, main, database()).withUserConfiguration(Retries.class));
+  }
+
+  @Test
+  void inAReplicaWithoutJobsADirectCallIsRefused() {
+    application(Joins.class, main)
         .withUserConfiguration(Retries.class)
+        .withPropertyValues("tenure.jobs.enabled=false")
         .run(
-            context ->
-                assertThat(problems(context))
-                    .singleElement()
-                    .asString()
-                    .contains("@Retryable", "REQUIRES_NEW", "attempts"));
+            context -> {
+              try (Lease lease = context.getBean(CoordinationClient.class).lock("job").acquire()) {
+                assertThatThrownBy(() -> context.getBean(Job.class).run(lease))
+                    .hasMessageContaining("@Retryable");
+              }
+            });
   }
 
   @Test

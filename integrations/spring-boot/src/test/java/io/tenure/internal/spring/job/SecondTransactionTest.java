@@ -27,8 +27,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -46,11 +49,59 @@ class SecondTransactionTest {
     return new DriverManagerDataSource(url, "clerk", "");
   }
 
+  @Test
+  void withoutTheGuardsTableEachRunFailsUntilTheTableExists() {
+    DataSource owner = database();
+    DataSource billing = withoutGuard(owner);
+    Runnable application =
+        () ->
+            application(OnBilling.class, main, billing)
+                .run(
+                    context -> {
+                      assertThat(failure(context, Executors.callable(() -> write(billing))))
+                          .hasMessageContainingAll("create the table", "readOnly = true");
+                      assertThat(invoices(owner)).isZero();
+
+                      try (Connection connection = owner.getConnection()) {
+                        JdbcFencingGuard.onTable("tenure_fence").createTable(connection);
+                      }
+                      new JdbcTemplate(owner).execute("GRANT ALL ON tenure_fence TO clerk");
+                      assertThat(succeeds(context, () -> write(billing))).isTrue();
+                      assertThat(invoices(owner)).isOne();
+                      assertThat(problems(context)).isEmpty();
+                    });
+    Logs.assertLogs(
+        "OnBilling.run(io.tenure.Lease) throws java.lang.Exception cannot run yet", application);
+  }
+
+  /** A manager that shows no data source, and whose transactions therefore have no guard. */
+  private record Opaque(PlatformTransactionManager manager) implements PlatformTransactionManager {
+    @Override
+    public TransactionStatus getTransaction(TransactionDefinition definition) {
+      return manager.getTransaction(definition);
+    }
+
+    @Override
+    public void commit(TransactionStatus status) {
+      manager.commit(status);
+    }
+
+    @Override
+    public void rollback(TransactionStatus status) {
+      manager.rollback(status);
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void nothingCommitsIfTheMainTransactionIsBoundToFail(boolean isGuarded) {
-    DataSource billing = isGuarded ? database() : withoutGuard(database());
-    application(OnBilling.class, main, billing)
+    DataSource billing = database();
+    var manager = new DataSourceTransactionManager(billing);
+    application(OnBilling.class, main)
+        .withBean(
+            "billing",
+            PlatformTransactionManager.class,
+            () -> isGuarded ? manager : new Opaque(manager))
         .run(
             context -> {
               Callable<?> losesConnection =
@@ -81,14 +132,15 @@ class SecondTransactionTest {
 
   @Test
   @NeedsStore("postgresql")
-  void onPostgreSqlAReplicaIsReadAndAMissingPrivilegeGetsAWarning() throws SQLException {
+  void onPostgreSqlAReplicaIsReadAndAMissingPrivilegeFailsTheRun() throws SQLException {
     try (StoreServer server = Servers.postgresql().unsafeNoFsync().start()) {
       JdbcTemplate admin = prepare(new DriverManagerDataSource(server.url()));
       admin.execute("CREATE ROLE clerk LOGIN PASSWORD 'clerk'");
       admin.execute("GRANT ALL ON invoice TO clerk; GRANT SELECT ON tenure_fence TO clerk");
       DataSource clerk = asClerk(server.url());
-      assertThatAMissingPrivilegeGetsAWarning(clerk);
+      assertThatAMissingPrivilegeFailsTheRun(clerk);
 
+      write(clerk);
       admin.execute("ALTER ROLE clerk SET default_transaction_read_only = on");
       assertThatAReplicaIsRead(clerk, () -> {});
     }
@@ -104,8 +156,9 @@ class SecondTransactionTest {
       admin.execute("GRANT ALL ON invoice TO clerk");
       admin.execute("GRANT SELECT ON tenure_fence TO clerk");
       DataSource clerk = asClerk(server.url());
-      assertThatAMissingPrivilegeGetsAWarning(clerk);
+      assertThatAMissingPrivilegeFailsTheRun(clerk);
 
+      write(clerk);
       admin.execute("GRANT ALL ON tenure_fence TO clerk");
       try (HikariDataSource pool = new HikariDataSource()) {
         pool.setDataSource(asClerk(server.url().replace("jdbc:mariadb:", "jdbc:mysql:")));
@@ -155,16 +208,13 @@ class SecondTransactionTest {
     return new DriverManagerDataSource(url.replaceFirst("\\?.*", ""), "clerk", "clerk");
   }
 
-  private static void assertThatAMissingPrivilegeGetsAWarning(DataSource billing) {
+  private static void assertThatAMissingPrivilegeFailsTheRun(DataSource billing) {
     application(OnBilling.class, database(), billing)
         .run(
             context -> {
-              assertThat(succeeds(context, () -> write(billing))).isTrue();
-              assertThat(invoices(billing)).isOne();
-              assertThat(problems(context))
-                  .singleElement()
-                  .asString()
-                  .contains("is not fenced", "grant it");
+              assertThat(failure(context, Executors.callable(() -> write(billing))))
+                  .hasMessageContainingAll("cannot be fenced", "grant it", "readOnly = true");
+              assertThat(invoices(billing)).isZero();
             });
     assertThatADefinedGuardFailsTheRun(billing);
   }

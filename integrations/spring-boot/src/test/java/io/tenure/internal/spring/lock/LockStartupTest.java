@@ -1,5 +1,7 @@
 package io.tenure.internal.spring.lock;
 
+import static io.tenure.internal.spring.Refusals.assertRefused;
+import static io.tenure.internal.spring.Refusals.assertStarts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
@@ -8,6 +10,8 @@ import io.tenure.spring.TenureAutoConfiguration;
 import io.tenure.spring.WithLock;
 import jakarta.annotation.PostConstruct;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -52,20 +56,79 @@ class LockStartupTest {
   }
 
   static class Job {
-    @LeaderScheduled(name = "reports", cron = "0 0 0 1 1 *", fenced = true)
+    @LeaderScheduled(name = "reports", cron = "${cron:0 0 0 1 1 *}", fenced = true)
     void run() {}
   }
 
+  @Lazy
+  static class LazyJob extends Job {}
+
+  static class JobWithKeys {
+    @LeaderScheduled(name = "reports", schedules = "tenants", fenced = true)
+    void run(String tenant) {}
+
+    Map<String, String> tenants() {
+      return Map.of();
+    }
+  }
+
+  @Lazy
+  static class LazyJobWithKeys extends JobWithKeys {}
+
+  static class UnfencedJob {
+    @LeaderScheduled(name = "reports", cron = "0 0 0 1 1 *")
+    void run() {}
+  }
+
+  @Lazy
+  static class LazyUnfencedJob extends UnfencedJob {}
+
+  @ParameterizedTest
+  @ValueSource(classes = {Job.class, LazyJob.class})
+  void aFencedLockWithTheNameOfAnEnabledFencedJobIsRefused(Class<?> job) {
+    ApplicationContextRunner both = application.withUserConfiguration(Reports.class, job);
+
+    assertRefused(both, "Reports.write()", "'reports' has the same name", "runNow");
+    assertStarts(both.withPropertyValues("lock=other"));
+    assertStarts(both.withPropertyValues("cron=-"));
+    assertStarts(both.withPropertyValues("tenure.jobs.enabled=false"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      classes = {JobWithKeys.class, LazyJobWithKeys.class, UnfencedJob.class, LazyUnfencedJob.class})
+  void aJobThatDoesNotUseTheRowMayHaveTheNameOfAFencedLock(Class<?> job) {
+    assertStarts(application.withUserConfiguration(Reports.class, job));
+  }
+
+  static class Imports {
+    @WithLock(name = "imports")
+    public Callable<Boolean> importFile() {
+      return () -> true;
+    }
+  }
+
+  @Lazy
+  static class LazyImports extends Imports {}
+
+  @ParameterizedTest
+  @ValueSource(classes = {Imports.class, LazyImports.class})
+  void aMethodThatReturnsItsWorkAsACallableIsRefused(Class<?> bean) {
+    assertRefused(application.withUserConfiguration(bean), "importFile()", "CompletableFuture");
+  }
+
+  static class Tasks {
+    interface Task extends Callable<Boolean> {}
+
+    @WithLock(name = "tasks")
+    public Task claimNext() {
+      return () -> true;
+    }
+  }
+
   @Test
-  void aFencedLockWithTheNameOfAFencedJobGetsAWarning() {
-    ApplicationContextRunner both = application.withUserConfiguration(Reports.class, Job.class);
-    both.run(
-        context ->
-            assertThat(problems(context))
-                .singleElement()
-                .asString()
-                .contains("'reports' has the same name", "runNow"));
-    both.withPropertyValues("lock=other").run(context -> assertThat(problems(context)).isEmpty());
+  void aMethodMayHandOutATaskThatIsACallable() {
+    assertStarts(application.withBean(Tasks.class));
   }
 
   static class LikeShedLock {
@@ -89,7 +152,9 @@ class LockStartupTest {
   static class Cache {
     @PostConstruct
     @WithLock(name = "cache")
-    public void load() {}
+    public void load() {
+      throw new AssertionError("the method has run without its lock");
+    }
   }
 
   @Lazy
@@ -124,32 +189,32 @@ class LockStartupTest {
         InitializingSeeder.class,
         NamedInitMethod.class
       })
-  void aLockedInitMethodGetsAWarningAndTheApplicationStarts(Class<?> bean) {
-    application
-        .withUserConfiguration(bean)
-        .run(
-            context ->
-                assertThat(problems(context))
-                    .singleElement()
-                    .asString()
-                    .containsAnyOf("load()", "afterPropertiesSet()")
-                    .contains("takes no lock", "afterSingletonsInstantiated"));
+  void aLockedInitMethodIsRefusedBeforeItRuns(Class<?> bean) {
+    assertRefused(
+        application.withUserConfiguration(bean),
+        "@WithLock on public void",
+        "takes no lock",
+        "afterSingletonsInstantiated");
   }
 
-  /** The form that the warning names for a method that needs its lock only in later calls. */
+  /** The form that the refusal names for a method that needs its lock only in later calls. */
   static class CacheWithInitMethod {
     @PostConstruct
     void init() {
-      load();
+      fill();
     }
 
     @WithLock(name = "cache")
-    public void load() {}
+    public void load() {
+      fill();
+    }
+
+    private void fill() {}
   }
 
   @ParameterizedTest
   @ValueSource(classes = {CacheWithInitMethod.class, Seeder.class})
-  void aLockedMethodThatSpringDoesNotCallGetsNoWarning(Class<?> bean) {
+  void aLockedMethodThatSpringDoesNotCallStarts(Class<?> bean) {
     application.withBean(bean).run(context -> assertThat(problems(context)).isEmpty());
   }
 

@@ -1,5 +1,7 @@
 package io.tenure.internal.spring.store;
 
+import static io.tenure.internal.spring.Refusals.assertRefused;
+import static io.tenure.internal.spring.Refusals.assertStarts;
 import static io.tenure.internal.spring.store.TestStoresTest.mock;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +11,7 @@ import io.tenure.Lease;
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.inmemory.InMemoryStore;
 import io.tenure.inmemory.model.RevisionClock;
+import io.tenure.internal.spring.KnownBeans;
 import io.tenure.spi.Backend;
 import io.tenure.spi.Scheduler;
 import io.tenure.spring.CurrentLease;
@@ -21,6 +24,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,12 +33,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.util.ClassUtils;
 
 @Tag("slow")
 class MemoryStoreTest {
@@ -47,18 +53,21 @@ class MemoryStoreTest {
           .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
           .withPropertyValues("tenure.store=memory:", "tenure.lease-ttl=5m");
 
-  private record Start(long token, List<String> problems) {}
+  /** Makes an application look as if a {@code SpringApplication} had started it. */
+  private static ApplicationContextRunner inProduction(ApplicationContextRunner application) {
+    return application.withBean(KnownBeans.STARTED_BY_BOOT, String.class, () -> "");
+  }
 
-  private static Start start(ApplicationContextRunner application) {
-    List<Start> starts = new ArrayList<>();
+  private static long token(ApplicationContextRunner application) {
+    List<Long> tokens = new ArrayList<>();
     application.run(
         context -> {
           CoordinationClient client = context.getBean(CoordinationClient.class);
           try (Lease lease = client.lock("a").acquire()) {
-            starts.add(new Start(lease.token().value(), client.health().problems()));
+            tokens.add(lease.token().value());
           }
         });
-    return starts.get(0);
+    return tokens.get(0);
   }
 
   private ApplicationContextRunner beside(String url) {
@@ -76,28 +85,27 @@ class MemoryStoreTest {
 
   @ParameterizedTest
   @CsvSource({
-    "jdbc:h2:~/dev, true, 0",
-    "jdbc:h2:mem:dev, false, 0",
-    "jdbc:hsqldb:file:dev, true, 0",
-    "jdbc:derby:dev;create=true, true, 0",
-    "jdbc:h2:tcp://db/app, false, 0",
-    "jdbc:h2:ssl://db/app, false, 0",
-    "jdbc:h2:./app;auto_server=true, false, 0",
-    "jdbc:hsqldb:hsql://db/app, false, 0",
-    "jdbc:hsqldb:https://db/app, false, 0",
-    "jdbc:derby://db/app, false, 0",
-    "jdbc:sqlite:app.db, false, 0",
-    "jdbc:oracle:thin:@db, false, 1",
-    "jdbc:sqlserver://db, false, 1",
-    "jdbc:postgresql://db/app, false, 1",
-    "jdbc:mariadb://db/app, false, 1",
-    "jdbc:aws-wrapper:mysql://db/app, false, 1"
+    "jdbc:h2:~/dev, true, true",
+    "jdbc:h2:mem:dev, false, true",
+    "jdbc:hsqldb:file:dev, true, true",
+    "jdbc:derby:dev;create=true, true, true",
+    "jdbc:h2:tcp://db/app, false, true",
+    "jdbc:h2:ssl://db/app, false, true",
+    "jdbc:h2:./app;auto_server=true, false, true",
+    "jdbc:hsqldb:hsql://db/app, false, true",
+    "jdbc:hsqldb:https://db/app, false, true",
+    "jdbc:derby://db/app, false, true",
+    "jdbc:sqlite:app.db, false, true",
+    "jdbc:oracle:thin:@db, false, false",
+    "jdbc:sqlserver://db, false, false",
+    "jdbc:postgresql://db/app, false, false",
+    "jdbc:mariadb://db/app, false, false",
+    "jdbc:aws-wrapper:mysql://db/app, false, false"
   })
-  void theDatabaseDecidesOnTheTokensAndTheWarning(String url, boolean followsClock, int problems) {
-    Start start = start(beside(url));
-
-    assertThat(start.token() > SMALL).isEqualTo(followsClock);
-    assertThat(start.problems()).hasSize(problems);
+  void theDatabaseDecidesOnTheTokensAndTheStart(String url, boolean followsClock, boolean starts) {
+    assertThat(token(beside(url)) > SMALL).isEqualTo(followsClock);
+    inProduction(beside(url))
+        .run(context -> assertThat(context.getStartupFailure() == null).isEqualTo(starts));
   }
 
   @Test
@@ -108,7 +116,7 @@ class MemoryStoreTest {
                 beside(POSTGRES).withPropertyValues("spring.datasource.url=" + H2),
                 beside(H2).withBean("unknown", DataSource.class, () -> mock(DataSource.class)),
                 beside(H2).withBean(MongoClient.class, () -> mock(MongoClient.class))))
-        .allSatisfy(each -> assertThat(start(each).token()).isLessThan(SMALL));
+        .allSatisfy(each -> assertThat(token(each)).isLessThan(SMALL));
   }
 
   @Test
@@ -145,7 +153,7 @@ class MemoryStoreTest {
         cached -> {
           CoordinationClient client = cached.getBean(CoordinationClient.class);
           try (Lease before = client.lock("a").acquire()) {
-            long other = start(test).token();
+            long other = token(test);
             try (Lease after = client.lock("b").acquire()) {
               assertThat(other).isStrictlyBetween(before.token().value(), after.token().value());
             }
@@ -159,7 +167,7 @@ class MemoryStoreTest {
     Backend backend = InMemoryBackend.on(InMemoryStore.create(clock, Scheduler.create("store")));
     ApplicationContextRunner stopped = application.withBean(Backend.class, () -> backend);
 
-    assertThat(start(stopped).token()).isGreaterThan(1_000_000).isLessThan(start(stopped).token());
+    assertThat(token(stopped)).isGreaterThan(1_000_000).isLessThan(token(stopped));
   }
 
   @ParameterizedTest
@@ -169,13 +177,43 @@ class MemoryStoreTest {
     "Redis, spring.data.redis.host=cache",
     "MongoDB, spring.mongodb.host=db spring.data.mongodb.host=db"
   })
-  void aSharedStoreIsReportedExceptInATestOrASingleProcess(String store, String properties) {
-    ApplicationContextRunner shared = application.withPropertyValues(properties.split(" "));
+  void aSharedStoreIsRefusedExceptInATestOrASingleProcess(String store, String properties) {
+    ApplicationContextRunner runner = application.withPropertyValues(properties.split(" "));
+    ApplicationContextRunner shared = inProduction(runner);
 
-    assertThat(start(shared).problems()).singleElement().asString().contains("memory:", store);
-    assertThat(start(shared.withPropertyValues("tenure.single-process=true")).problems()).isEmpty();
-    assertThat(start(shared.withBean(TestStores.MARKER, String.class, () -> "")).problems())
-        .isEmpty();
+    assertRefused(shared, "memory:", store, "tenure.single-process=true");
+    assertStarts(runner);
+    assertStarts(shared.withPropertyValues("tenure.single-process=true"));
+    assertStarts(shared.withBean(TestStores.MARKER, String.class, () -> ""));
+    assertStarts(shared.withBean(Backend.class, InMemoryBackend::create));
+  }
+
+  @Test
+  void aClientOfMongoDbCountsUnlessItIsSpringBootsDefault() {
+    ApplicationContextRunner production = inProduction(application);
+    Class<?> configuration =
+        Stream.of("mongodb.autoconfigure", "autoconfigure.mongo")
+            .map(place -> "org.springframework.boot." + place + ".MongoAutoConfiguration")
+            .filter(name -> ClassUtils.isPresent(name, null))
+            .map(name -> ClassUtils.resolveClassName(name, null))
+            .findFirst()
+            .orElseThrow();
+
+    production
+        .withConfiguration(AutoConfigurations.of(configuration))
+        .withInitializer(
+            context ->
+                context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+        .run(context -> assertThat(context.getBeanNamesForType(MongoClient.class)).hasSize(1));
+    assertRefused(production.withBean(MongoClient.class, () -> mock(MongoClient.class)), "MongoDB");
+    assertRefused(
+        production.withInitializer(
+            context ->
+                context
+                    .getBeanFactory()
+                    .registerSingleton(
+                        "details", StorePropertiesTest.details(StoreProperties.mongo(context)))),
+        "MongoDB");
   }
 
   @Test
@@ -192,7 +230,7 @@ class MemoryStoreTest {
                 application.withBean(LockingPool.class),
                 application.withBean(User.class).withBean(LockingPool.class),
                 application.withPropertyValues("spring.datasource.url=${spring.datasource.url}")))
-        .allSatisfy(each -> assertThat(start(each).problems()).isEmpty());
+        .allSatisfy(each -> assertStarts(inProduction(each)));
   }
 
   @Test
@@ -200,8 +238,8 @@ class MemoryStoreTest {
     ApplicationContextRunner late =
         application.withAllowCircularReferences(true).withBean(LatePool.class);
 
-    assertThat(start(late.withPropertyValues("url=" + H2)).token()).isGreaterThan(SMALL);
-    assertThat(start(late.withPropertyValues("url=" + POSTGRES)).problems()).hasSize(1);
+    assertThat(token(late.withPropertyValues("url=" + H2))).isGreaterThan(SMALL);
+    assertRefused(inProduction(late).withPropertyValues("url=" + POSTGRES), "memory:");
   }
 
   static class LatePool {

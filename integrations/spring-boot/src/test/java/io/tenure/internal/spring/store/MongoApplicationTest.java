@@ -130,7 +130,7 @@ class MongoApplicationTest {
   @Tag("release")
   void aFencedJobNeedsNoBackendForMongo() {
     try (ChildProgram program =
-        start(MongoReplica.Fenced.class, List.of(REACTIVE, BACKEND), "--tenure.store=memory:")) {
+        start(MongoReplica.Fenced.class, List.of(REACTIVE, BACKEND), "--tenure.store=memory:", "--tenure.single-process=true")) {
       await(program, () -> assertThat(reports()).isNotEmpty());
     }
     assertThat(collections()).containsOnly("reports", "tenure_fence");
@@ -155,7 +155,7 @@ class MongoApplicationTest {
   void aReactiveApplicationWithAnotherStoreNeedsNoSynchronousDriver() throws InterruptedException {
     assertSucceeds(
         start(
-            MongoReplica.Reactive.class, List.of(SYNCHRONOUS, BACKEND), "--tenure.store=memory:"));
+            MongoReplica.Reactive.class, List.of(SYNCHRONOUS, BACKEND), "--tenure.store=memory:", "--tenure.single-process=true"));
 
     assertThat(collections()).containsOnly("orders");
   }

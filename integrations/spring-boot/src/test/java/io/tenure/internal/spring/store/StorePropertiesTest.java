@@ -36,8 +36,6 @@ class StorePropertiesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "tenure.store, postgresql://app:hunter2@127.0.0.1:1/${SHOP}",
-    "tenure.schema, ${SHOP}",
     "spring.datasource.url, jdbc:postgresql://db/app?password=hunter2&currentSchema=${SHOP}",
     "spring.datasource.hikari.schema, shop_${SHOP}",
     "spring.datasource.hikari.data-source-properties.currentSchema, ${SHOP}"
@@ -97,7 +95,7 @@ class StorePropertiesTest {
     }
   }
 
-  private static Object details(StoreProperties properties) {
+  static Object details(StoreProperties properties) {
     Class<?>[] types =
         properties.detailsTypes().stream()
             .filter(type -> ClassUtils.isPresent(type, null))

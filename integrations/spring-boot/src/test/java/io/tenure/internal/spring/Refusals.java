@@ -1,0 +1,33 @@
+package io.tenure.internal.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.springframework.boot.diagnostics.FailureAnalysis;
+import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+
+/** Checks whether an application starts. */
+public final class Refusals {
+  private Refusals() {}
+
+  /** Asserts that the start fails, and that the report of Spring Boot has these words. */
+  public static void assertRefused(ApplicationContextRunner application, String... words) {
+    application.run(
+        context -> {
+          assertThat(context).hasFailed();
+          assertThat(reportOf(context.getStartupFailure())).contains(words);
+        });
+  }
+
+  public static void assertStarts(ApplicationContextRunner application) {
+    application.run(context -> assertThat(context).hasNotFailed());
+  }
+
+  /** Returns what Spring Boot prints for a start that Tenure has refused. */
+  public static String reportOf(Throwable failure) {
+    FailureAnalysis analysis = new SetupFailureAnalyzer().analyze(failure);
+    if (analysis == null) {
+      throw new AssertionError("the start has failed for another reason", failure);
+    }
+    return analysis.getDescription();
+  }
+}
