@@ -3,6 +3,7 @@ package io.tenure.examples.bank;
 import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.internal.testkit.SpringStart;
 import io.tenure.testkit.server.ChildProgram;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
@@ -12,6 +13,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -88,7 +90,14 @@ final class Bank implements AutoCloseable {
   Process startProcess(String... moreSettings) {
     List<String> arguments = new ArrayList<>(settings);
     arguments.addAll(List.of(moreSettings));
-    ChildProgram program = ChildProgram.start(BankApplication.class, arguments);
+    return awaitPort(ChildProgram.start(BankApplication.class, arguments));
+  }
+
+  Process startProcess(SpringStart mode, Path folder) throws Exception {
+    return awaitPort(mode.start(BankApplication.class, settings, folder));
+  }
+
+  private Process awaitPort(ChildProgram program) {
     closers.push(program::close);
     Pattern started = Pattern.compile("Tomcat started on port ([0-9]+)");
     eventually(Duration.ofMinutes(5), () -> assertThat(program.output()).containsPattern(started));
