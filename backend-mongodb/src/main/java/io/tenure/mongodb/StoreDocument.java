@@ -47,13 +47,17 @@ record StoreDocument(String root) {
 
   private static final BsonDocument LINEARIZABLE = BsonDocument.parse("{level: 'linearizable'}");
 
-  /** Reads with the read concern {@code linearizable}, which a standalone server refuses. */
-  BsonDocument read(Collection<String> keys) {
+  /** Reads without a guarantee that the answer is current or lasts. */
+  BsonDocument find(Collection<String> keys) {
     return new BsonDocument("find", new BsonString(COLLECTION))
         .append("filter", id())
         .append("projection", projection(keys))
-        .append("singleBatch", BsonBoolean.TRUE)
-        .append("readConcern", LINEARIZABLE);
+        .append("singleBatch", BsonBoolean.TRUE);
+  }
+
+  /** Reads with the read concern {@code linearizable}, which a standalone server refuses. */
+  BsonDocument read(Collection<String> keys) {
+    return find(keys).append("readConcern", LINEARIZABLE);
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.tenure.mongodb;
 
-import static io.tenure.internal.testkit.Logs.logOf;
-import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.testkit.Eventually.failure;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
@@ -16,13 +16,14 @@ import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
 import java.net.InetAddress;
 import java.util.List;
+import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Isolated("it captures the error stream")
 class UnsupportedServiceTest {
+  private static final String REFUSAL = "the store is Azure Cosmos DB";
+
   @ParameterizedTest
   @CsvSource({
     "shop.mongo.cosmos.azure.com, COSMOS_DB",
@@ -44,13 +45,30 @@ class UnsupportedServiceTest {
   /** A real server stands in for the service, under its name. */
   @Test
   @NeedsStore("mongodb")
-  void aBorrowedClientGetsOneWarningAndAProblem() {
+  void aClientReadsWhatIsStoredButWritesNothing() throws InterruptedException {
     try (StoreServer server = Servers.mongodb().start();
-        MongoClient borrowed = clientOf("shop.mongo.cosmos.azure.com:" + server.port())) {
-      String log = logOf(() -> List.of(borrowed, borrowed).forEach(this::assertProblem));
+        MongoClient plain = clientOf(server.address());
+        MongoClient named = clientOf("shop.mongo.cosmos.azure.com:" + server.port())) {
+      try (var earlier = CoordinationClient.create(MongoBackend.using(plain, "app"))) {
+        earlier.cells().update("offset", any -> new byte[1]);
+      }
+      long changes = changes(plain);
 
-      assertThat(log).containsOnlyOnce("the store is Azure Cosmos DB");
+      try (var client = CoordinationClient.create(MongoBackend.using(named, "app"))) {
+        assertThat(failure(client.lock("a").acquireAsync())).hasMessageContaining(REFUSAL);
+        assertThatThrownBy(() -> client.cells().update("offset", any -> new byte[2]))
+            .hasMessageContaining(REFUSAL);
+        assertThat(client.cells().get("offset")).isPresent();
+      }
+      assertThat(changes(plain)).isEqualTo(changes);
     }
+  }
+
+  private static long changes(MongoClient client) {
+    return client
+        .getDatabase("admin")
+        .runCommand(BsonDocument.parse("{serverStatus: 1}"))
+        .getEmbedded(List.of("metrics", "commands", "findAndModify", "total"), Long.class);
   }
 
   private static MongoClient clientOf(String host) {
@@ -59,12 +77,5 @@ class UnsupportedServiceTest {
             .applyConnectionString(new ConnectionString("mongodb://" + host))
             .inetAddressResolver(any -> List.of(InetAddress.getLoopbackAddress()))
             .build());
-  }
-
-  private void assertProblem(MongoClient borrowed) {
-    try (var client = CoordinationClient.create(MongoBackend.using(borrowed, "app"))) {
-      answer(client.lock("a").acquireAsync()).close();
-      assertThat(client.health().problems()).anyMatch(problem -> problem.contains("Cosmos DB"));
-    }
   }
 }
