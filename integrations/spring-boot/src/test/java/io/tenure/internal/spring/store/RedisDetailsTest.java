@@ -14,6 +14,7 @@ import io.tenure.testkit.server.StoreServer;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,6 +27,12 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.test.context.FilteredClassLoader;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.RedisConfiguration;
+import org.springframework.data.redis.connection.RedisSentinelConfiguration;
+import org.springframework.data.redis.connection.RedisStandaloneConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceClientConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -85,6 +92,50 @@ class RedisDetailsTest {
               assertThat(RedisDetails.of(context).orElseThrow().address()).isEqualTo(address);
               assertThat(RedisBackend.connect(address).traits().store()).isEqualTo("Redis");
             });
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cache, 6379, true, rediss",
+    "cache, 6379, false, redis",
+    "cache, 6380, true, redis",
+    "other, 6379, true, redis"
+  })
+  void theApplicationsFactoryForTheSameServerTurnsTlsOn(
+      String host, int port, boolean usesTls, String scheme) {
+    assertScheme(
+        application("host=cache"), new RedisStandaloneConfiguration(host, port), usesTls, scheme);
+  }
+
+  @Test
+  void soDoesAFactoryForSentinelsOrACluster() {
+    var ofSentinels = application("sentinel.master=m", "sentinel.nodes=a:1");
+    var ofCluster = application("cluster.nodes=a:1");
+    var sentinels = new RedisSentinelConfiguration("m", Set.of("a:1"));
+    var cluster = new RedisClusterConfiguration(Set.of("a:1"));
+
+    assertScheme(ofSentinels, sentinels, true, "rediss");
+    assertScheme(ofCluster, cluster, true, "rediss");
+    assertScheme(ofSentinels, cluster, true, "redis");
+    assertScheme(ofCluster, sentinels, true, "redis");
+  }
+
+  private static void assertScheme(
+      ApplicationContextRunner application,
+      RedisConfiguration servers,
+      boolean usesTls,
+      String scheme) {
+    var client = LettuceClientConfiguration.builder();
+    var factory =
+        new LettuceConnectionFactory(servers, usesTls ? client.useSsl().build() : client.build());
+    factory.setEarlyStartup(false);
+    factory.setAutoStartup(false);
+    application
+        .withBean(LettuceConnectionFactory.class, () -> factory)
+        .run(
+            context ->
+                assertThat(RedisDetails.of(context).orElseThrow().address())
+                    .startsWith(scheme + "://"));
   }
 
   @Test
