@@ -81,22 +81,12 @@ final class Handshake {
   private boolean hangsUpOnlyAfterPing() {
     boolean isAlive = false;
     try (ServerConnection second = ServerConnection.open(server, ip, settings.tls(), deadline)) {
-      ping(second);
+      second.ping(deadline);
       isAlive = true;
       logInAndAsk(second);
       return false;
     } catch (StoreException e) {
       return isAlive && isHangUp(e);
-    }
-  }
-
-  private void ping(ServerConnection connection) {
-    try {
-      connection.call(deadline, "PING");
-    } catch (ErrorReply e) {
-      if (!e.code().equals("NOAUTH")) {
-        throw e;
-      }
     }
   }
 

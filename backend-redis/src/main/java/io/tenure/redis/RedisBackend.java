@@ -30,8 +30,10 @@ import javax.net.ssl.SSLContext;
  * lease is granted. The first use of an empty server waits for the same time, which is 42 seconds
  * by default.
  *
- * <p>If the primary has replicas, locks are exclusive only if {@code min-replicas-to-write} stops a
- * primary that has been replaced. The client's health reports a primary without that setting.
+ * <p>With Sentinels, a client uses a primary only while a replica answers it, or a Sentinel with a
+ * quorum confirms it. With any other address, the locks of a primary with replicas are exclusive
+ * only if {@code min-replicas-to-write} stops it once it has been replaced. The client's health
+ * reports a primary without that setting.
  *
  * <p>A backend has no open resources, and is thread-safe. Each client keeps up to five connections
  * until it is closed. Every five seconds, it briefly opens another one, to check that the address
@@ -218,11 +220,16 @@ public final class RedisBackend implements Backend {
     }
 
     /**
-     * Says for how long a primary may still accept writes after it has been replaced. This time
-     * must be at least two seconds longer than the server's {@code min-replicas-max-lag}. If the
-     * address can move to another server while the old one still accepts writes, the time must also
-     * cover the JVM's DNS cache plus five seconds and the time to connect. Zero is enough for a
-     * server that is never replaced.
+     * Says for how long a primary may still accept writes after it has been replaced. Zero is
+     * enough for a server that is never replaced.
+     *
+     * <p>With Sentinels, Tenure enforces this time: the answer of a replica or of a Sentinel with a
+     * quorum lets it use the primary for two seconds less, but for at least one. Zero turns that
+     * rule off.
+     *
+     * <p>Otherwise this time must be at least two seconds longer than the server's {@code
+     * min-replicas-max-lag}. If the address can move to another server while the old one still
+     * accepts writes, it must also cover the JVM's DNS cache, five seconds and the time to connect.
      *
      * @param timeout from zero to a day; 12 seconds by default
      * @return this builder

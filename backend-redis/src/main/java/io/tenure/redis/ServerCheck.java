@@ -22,12 +22,18 @@ final class ServerCheck {
    */
   private static final Duration LAG_DETECTION = Duration.ofSeconds(2);
 
+  /**
+   * Empty if the replicas' settings do not matter, as behind Sentinels with a {@link Confirmation}.
+   */
   private final Optional<Duration> oldPrimaryTimeout;
+
   private final PrimaryFinder finder;
   private final Warnings warnings;
 
-  ServerCheck(Optional<Duration> oldPrimaryTimeout, PrimaryFinder finder, Warnings warnings) {
-    this.oldPrimaryTimeout = oldPrimaryTimeout;
+  ServerCheck(PrimaryFinder finder, Warnings warnings) {
+    Settings settings = finder.settings();
+    this.oldPrimaryTimeout =
+        settings.sentinelMaster().isPresent() ? Optional.empty() : settings.oldPrimaryTimeout();
     this.finder = finder;
     this.warnings = warnings;
   }

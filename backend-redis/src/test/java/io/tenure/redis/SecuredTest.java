@@ -8,10 +8,12 @@ import static io.tenure.redis.Drivers.stored;
 import static io.tenure.redis.Drivers.swap;
 import static io.tenure.redis.Drivers.volatileServer;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.CoordinationClient;
 import io.tenure.LeaderLatch;
 import io.tenure.internal.testkit.Certificates;
+import io.tenure.spi.StoreException;
 import io.tenure.spi.StoreException.Outcome;
 import io.tenure.testkit.Eventually;
 import io.tenure.testkit.TcpProxy;
@@ -24,12 +26,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsStore("redis")
 @Tag("full")
@@ -192,6 +198,28 @@ class SecuredTest {
       try (RedisDriver driver = open(backend, Duration.ofSeconds(20))) {
         assertThatEverythingWorks(driver);
       }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "?sentinelMaster=main&sentinelPassword=canary"})
+  void aPortThatExpectsTlsGetsNoPasswordInPlainText(String parameters, @TempDir Path files)
+      throws Exception {
+    List<String> sent = new CopyOnWriteArrayList<>();
+    UnaryOperator<String> record =
+        word -> {
+          sent.add(word);
+          return word;
+        };
+    Certificates certificates = Certificates.in(files, "ip:127.0.0.1");
+    try (StoreServer server = volatileServer().tls(certificates.forServer(false)).start();
+        Imitation relay = new Imitation(server, record)) {
+      String address = relay.url().replace("//", "//:canary@") + parameters;
+
+      assertThatThrownBy(() -> open(RedisBackend.connect(address), Duration.ofSeconds(5)))
+          .isInstanceOf(StoreException.class);
+      Eventually.eventually(() -> assertThat(sent).contains("PING"));
+      assertThat(sent).doesNotContain("canary");
     }
   }
 
