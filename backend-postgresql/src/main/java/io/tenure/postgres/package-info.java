@@ -15,8 +15,9 @@
  *       {@code Entries}, {@code Cells} and {@code Look}. {@code SchemaChoice} and {@code Tables}
  *       find or create the tables. {@code LeaseCheck} runs in the user's transaction.
  *   <li><b>Restarts and failovers.</b> {@code History} notices them. {@code Renewals} lets a
- *       session continue if the server has all its {@code RecentWrites}. {@code AddressCheck} and
- *       {@code ReadOnlyDefault} make a client leave a database that has been replaced.
+ *       session continue if the server has all its {@code RecentWrites}. {@code Admission} holds
+ *       new entries back on a new {@code Timeline}. {@code AddressCheck} and {@code
+ *       ReadOnlyDefault} make a client leave a database that has been replaced.
  *   <li><b>Other clients.</b> {@code Watches} follows their entries, {@code Expiry} ends their dead
  *       sessions when {@code Sweeper} asks for it, and {@code Blockers} terminates the transactions
  *       that they left behind.

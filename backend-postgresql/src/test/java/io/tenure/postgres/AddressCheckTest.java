@@ -65,7 +65,7 @@ class AddressCheckTest extends WithDatabase {
         name.moveTo(old.port());
         eventually(() -> assertThat(client.health().problems()).isEmpty());
         servers.awaitReplication();
-        servers.promote();
+        Patient.promote(servers, standby);
         onOld.awaitHeartbeat();
         onOld.awaitHeartbeat();
         name.moveTo(standby.port());
@@ -109,7 +109,7 @@ class AddressCheckTest extends WithDatabase {
           patient.unaware(
               PostgresBackend.builder(name.address(old.url())).checkEvery(OFTEN).build());
       Lease lease = client.lock("x").acquire();
-      servers.promote();
+      Patient.promote(servers, standby);
       name.moveTo(standby.port());
 
       try (Database onNew = new Database(standby.url())) {

@@ -1,6 +1,7 @@
 package io.tenure.postgres;
 
 import static io.tenure.testkit.Eventually.answer;
+import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.Expected;
@@ -71,7 +72,22 @@ class BoundCellsTest extends WithDatabase {
     leaveRowBehind();
 
     assertThat(answer(other.get("bound"))).isEmpty();
-    database.await("SELECT count(*) = 0 FROM tenure_cell");
+    database.await("SELECT count(*) = 0 FROM tenure_cell WHERE key = 'bound'");
+  }
+
+  /** The owner's client is closed first, because a client with a session would end the cell. */
+  @Test
+  void aDeadClientsCellEndsForAClientThatOnlyTriesToCreateIt() {
+    ownersStore.close();
+    database.execute(
+        """
+        INSERT INTO tenure_session (id, client, ttl_millis) VALUES (1, 'dead', 500);
+        INSERT INTO tenure_cell VALUES ('claim', '', 1, 1)""");
+
+    eventually(
+        () ->
+            assertThat(answer(put("claim", Expected.absent())))
+                .isInstanceOf(WriteOutcome.Applied.class));
   }
 
   @Test

@@ -13,6 +13,8 @@ import java.util.Map;
 
 /** An administrator's connection, which is opened again after a restart of the server. */
 final class Database implements AutoCloseable {
+  static final String COUNT_CELLS = "SELECT count(*) FROM tenure_cell WHERE key <> '.timeline'";
+
   private final String url;
   private Connection connection;
 

@@ -57,7 +57,7 @@ class FailOverTest {
   private void failOver() {
     primary.kill();
     standby.restart();
-    servers.promote();
+    Patient.promote(servers, standby);
   }
 
   @Test

@@ -118,7 +118,7 @@ class HiddenRestartTest {
     console.execute("PAUSE postgres");
     servers.awaitReplication();
     first.kill();
-    servers.promote();
+    Patient.promote(servers, second);
     Lease lease = patient.client(second.url()).lock("x").acquire();
     first.restart();
     return lease;

@@ -92,7 +92,7 @@ class OthersSettingsTest extends WithDatabase {
     try (TcpProxy proxy = TcpProxy.to(SharedServer.SERVER.host(), SharedServer.SERVER.port())) {
       writeHalf(proxy, 1_000);
       assertThat(answer(patient.client(url).lock("x").acquireAsync()).isHeld()).isTrue();
-      assertThat(database.number("SELECT count(*) FROM tenure_cell")).isZero();
+      assertThat(database.number(Database.COUNT_CELLS)).isZero();
     }
   }
 }

@@ -10,6 +10,8 @@ import io.tenure.spi.Backend;
 import io.tenure.spi.ClientSpec;
 import io.tenure.spi.EntrySpec;
 import io.tenure.spi.StoreConnection;
+import io.tenure.testkit.server.PostgresCluster;
+import io.tenure.testkit.server.StoreServer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,6 +69,18 @@ final class Patient implements AutoCloseable {
     StoreConnection store = backend.open(new ClientSpec("raw", TTL, TIMEOUT, TIMEOUT, TIMEOUT));
     stores.add(store);
     return store;
+  }
+
+  /**
+   * Promotes the standby, and spares the clients the wait for a TTL, which would outlast the test.
+   */
+  static void promote(PostgresCluster servers, StoreServer standby) {
+    servers.promote();
+    try (Database promoted = new Database(standby.url())) {
+      if (promoted.flag("SELECT to_regclass('tenure_cell') IS NOT NULL")) {
+        promoted.execute("DELETE FROM tenure_cell WHERE key = '.timeline'");
+      }
+    }
   }
 
   static EntrySpec entry() {

@@ -95,7 +95,7 @@ class PgBouncerTest extends WithDatabase {
       servers.awaitReplication();
 
       servers.cluster().nodes().get(0).kill();
-      servers.promote();
+      Patient.promote(servers, servers.cluster().nodes().get(1));
 
       assertThat(answer(patient.client(address).lock("after").acquireAsync()).isHeld()).isTrue();
     }

@@ -4,6 +4,7 @@ import static io.tenure.internal.testkit.StoreAnswers.outcome;
 import static io.tenure.testkit.Eventually.answer;
 import static io.tenure.testkit.Eventually.eventually;
 import static io.tenure.testkit.Eventually.failure;
+import static io.tenure.testkit.Eventually.throughout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariConfig;
@@ -87,7 +88,7 @@ class ReadOnlyTest extends WithDatabase {
                 assertThat(outcome(request)).isEqualTo(Outcome.NOT_DONE);
               });
       assertThat(admin.number("SELECT count(*) FROM tenure_entry")).isOne();
-      assertThat(admin.number("SELECT count(*) FROM tenure_cell")).isZero();
+      assertThat(admin.number(Database.COUNT_CELLS)).isZero();
       assertThat(admin.number("SELECT count(*) FROM tenure_session")).isOne();
       assertThat(admin.number("SELECT beats FROM tenure_session")).isEqualTo(beats);
 
@@ -210,16 +211,60 @@ class ReadOnlyTest extends WithDatabase {
     assertThat(client.health().problems()).noneMatch(it -> it.contains("read_only"));
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aSettingFromTheStartIsOverriddenAndListedUnlessItIsTheRoles(boolean ofRole)
-      throws Exception {
-    String name = database.text("SELECT current_database()");
+  @Test
+  @Tag("safety")
+  void aClientThatStartsOnAFrozenDatabaseReadsButWritesNothingUntilTheSettingIsOff() {
+    Mutation cell = new Mutation("k", Expected.absent(), Optional.of(new byte[1]), false);
+    Mutation another = new Mutation("l", Expected.absent(), Optional.of(new byte[1]), false);
+    answer(patient.store(url).write(List.of(cell)));
+    setDefault(ON);
+    StoreConnection store = patient.store(url);
+
+    for (int round = 0; round < 2; round++) {
+      assertThat(answer(store.get("k"))).isPresent();
+      assertThat(failure(store.write(List.of(another)))).hasMessageContaining(REFUSAL);
+      assertThat(answer(store.read(X, Detail.NAMES)).entries()).isEmpty();
+      assertThat(failure(store.openSession())).hasMessageContaining("for Tenure's role");
+    }
+    assertThat(database.number(Database.COUNT_CELLS)).isOne();
+    assertThat(database.number("SELECT count(*) FROM tenure_session")).isZero();
+
+    setDefault(OFF);
+    eventually(() -> assertThat(store.openSession()).succeedsWithin(Duration.ofMinutes(1)));
+  }
+
+  @Test
+  void aFrozenDatabaseGetsNoTables() {
+    setDefault(ON);
+
+    assertThat(failure(patient.store(url).openSession())).hasMessageContaining(REFUSAL);
+    assertThat(database.flag("SELECT to_regclass('tenure_server') IS NULL")).isTrue();
+  }
+
+  @Test
+  void anObserverOfAFrozenDatabaseSeesItsQueuesAndEndsNoSession() {
+    database.execute(Tables.sql());
     database.execute(
-        (ofRole ? "ALTER ROLE CURRENT_USER IN DATABASE " : "ALTER DATABASE ")
-            + name
-            + " SET "
-            + ON);
+        """
+        INSERT INTO tenure_session (id, client, ttl_millis) VALUES (1, 'dead', 100);
+        INSERT INTO tenure_entry VALUES ('default/lock/x', 2, '%s', 'w', 1, 1, '')"""
+            .formatted(Patient.entry().id()));
+    setDefault(ON);
+    AtomicInteger seen = new AtomicInteger();
+    patient.store(url).watch(X, Detail.NAMES, view -> seen.set(view.entries().size()), end -> {});
+
+    eventually(() -> assertThat(seen).hasValue(1));
+    throughout(
+        Duration.ofSeconds(4),
+        () -> assertThat(database.flag("SELECT NOT ended FROM tenure_session")).isTrue());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {ON, OFF})
+  void theSettingOfTheRoleIsOverriddenAndHidesThatOfTheDatabase(String setting) throws Exception {
+    String name = database.text("SELECT current_database()");
+    database.execute("ALTER ROLE CURRENT_USER IN DATABASE " + name + " SET " + setting);
+    setDefault(ON);
     CoordinationClient client =
         patient.client(PostgresBackend.builder(url).checkEvery(Duration.ofMillis(100)).build());
     Lease lease = client.lock("x").acquire();
@@ -228,9 +273,6 @@ class ReadOnlyTest extends WithDatabase {
     database.awaitHeartbeat();
 
     assertThat(lease.isHeld()).isTrue();
-    assertThat(client.health().problems())
-        .filteredOn(it -> it.contains("default_transaction_read_only was already on"))
-        .hasSize(ofRole ? 0 : 1);
   }
 
   @Test

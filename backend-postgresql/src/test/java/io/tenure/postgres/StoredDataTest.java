@@ -46,7 +46,8 @@ class StoredDataTest extends StoredDataContract {
               SELECT queue || '/' || kind || '.' || id
                 || CASE WHEN together > 1 THEN '?of=' || together ELSE '' END,
                 session::text, payload, revision FROM tenure_entry
-              UNION ALL SELECT key, session::text, value, version FROM tenure_cell ORDER BY 4, 1""",
+              UNION ALL SELECT key, session::text, value, version FROM tenure_cell
+                WHERE key <> '.timeline' ORDER BY 4, 1""",
               Map.of())
           .stream()
           .map(

@@ -138,7 +138,7 @@ class TwoPrimariesTest extends WithDatabase {
       running.lock("x").acquire().close();
       servers.awaitReplication();
       first.kill();
-      servers.promote();
+      Patient.promote(servers, second);
       Lease lease = answer(running.lock("x").acquireAsync());
 
       // It has the row of a session that was renewed within its TTL, but in an earlier history.
@@ -414,7 +414,7 @@ class TwoPrimariesTest extends WithDatabase {
     allowConnections(true);
     Mutation cell = new Mutation("k", Expected.absent(), Optional.of(new byte[1]), false);
     answer(store.write(List.of(cell)));
-    assertThat(database.number("SELECT count(*) FROM tenure_cell")).isOne();
+    assertThat(database.number(Database.COUNT_CELLS)).isOne();
   }
 
   private PrimaryFinder finder() {
@@ -429,7 +429,7 @@ class TwoPrimariesTest extends WithDatabase {
       ThreadFactory threads, WorkingConnections connections, Ticker ticker) {
     return new PrimaryFinder(
         new SchemaChoice(Optional.empty(), Optional.empty(), new Warnings(getClass())),
-        new ReadOnlyDefault(new Warnings(getClass())),
+        new ReadOnlyDefault(),
         connections,
         threads,
         ticker);
