@@ -113,7 +113,8 @@ public interface StoreConnection extends AutoCloseable {
    *
    * @return completes when no such quarantine is known to last, which includes an outage, and never
    *     fails. The result is the time since a quarantine last held this connection back, or empty
-   *     if none has. By default the stage is complete and empty
+   *     if none has. A store that accepts writes and holds back only new entries completes at once,
+   *     with a negative time until it admits them. By default the stage is complete and empty
    */
   default CompletionStage<Optional<Duration>> awaitQuarantine() {
     return CompletableFuture.completedFuture(Optional.empty());
