@@ -1,9 +1,7 @@
 package io.tenure.examples.orders;
 
-import static io.tenure.testkit.Eventually.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.tenure.spring.WithLock;
 import jakarta.persistence.CascadeType;
@@ -24,12 +22,9 @@ import org.hibernate.Session;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.SpringBootTest;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -45,7 +40,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 @SpringBootTest(
     classes = LoadedEntitiesTest.Shop.class,
     properties = {"spring.flyway.enabled=false", "spring.main.web-application-type=none"})
-@ExtendWith(OutputCaptureExtension.class)
 @Tag("full")
 class LoadedEntitiesTest {
   @Entity(name = "Cart")
@@ -87,11 +81,6 @@ class LoadedEntitiesTest {
   static class Carts {
     @WithLock(name = "cart")
     public void locked(Runnable work) {
-      work.run();
-    }
-
-    @WithLock(name = "cart")
-    public void withOwnWarnings(Runnable work) {
       work.run();
     }
 
@@ -151,23 +140,19 @@ class LoadedEntitiesTest {
   }
 
   @Test
-  void aChangeIsNeitherFlushedNorLostButCausesAWarning(CapturedOutput log) {
+  void aChangeIsNeitherFlushedNorLost() {
     withCart(
         cart -> {
           cart.total = 9;
           Item other = entities.find(Item.class, 2);
           asPreviousHolder("UPDATE item SET amount = 7");
-          carts.withOwnWarnings(
+          carts.locked(
               () -> {
                 assertThat(number("SELECT total FROM cart")).isZero();
                 assertThat(other.amount).isEqualTo(7);
               });
         });
     assertThat(number("SELECT total FROM cart")).isEqualTo(9);
-    eventually(
-        () ->
-            assertThat(log.getAll())
-                .containsPattern("withOwnWarnings.*Cart has unflushed changes"));
   }
 
   @Test
@@ -268,18 +253,17 @@ class LoadedEntitiesTest {
   }
 
   @Test
-  void aFencedCallAfterTheCommitIsToldToBeginItsOwnTransaction() {
-    CompletableFuture<Throwable> refusal = new CompletableFuture<>();
+  void aCallAfterTheCommitGetsItsOwnTransaction() {
     TransactionSynchronization listener =
         new TransactionSynchronization() {
           @Override
           public void afterCompletion(int status) {
-            refusal.complete(catchThrowable(() -> carts.joining(() -> {})));
+            carts.joining(() -> entities.find(Cart.class, 1).total = 3);
           }
         };
     carts.joining(() -> TransactionSynchronizationManager.registerSynchronization(listener));
 
-    assertThat(refusal.join()).hasMessageContainingAll("after-commit listener", "REQUIRES_NEW");
+    assertThat(number("SELECT total FROM cart")).isEqualTo(3);
   }
 
   /** It is not found by scanning, because it is nested. */

@@ -17,14 +17,23 @@ import io.tenure.fencing.StaleTokenException;
 import io.tenure.internal.spring.job.FencedJobs.Job;
 import io.tenure.spring.CurrentLease;
 import io.tenure.spring.SpringMongoGuard;
+import io.tenure.spring.WithLock;
 import io.tenure.testkit.server.NeedsStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.springframework.context.ApplicationContext;
 import org.springframework.dao.DataAccessException;
+import org.springframework.data.mongodb.ReactiveMongoTransactionManager;
+import org.springframework.data.mongodb.core.ReactiveMongoTemplate;
+import org.springframework.data.mongodb.core.SimpleReactiveMongoDatabaseFactory;
+import org.springframework.transaction.reactive.TransactionalOperator;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import reactor.core.publisher.Mono;
 
 /** Fenced jobs and locked methods in transactions of MongoDB, also beside a SQL database. */
 @NeedsStore("mongodb")
@@ -183,23 +192,80 @@ class MongoFencingTest extends MongoApplications {
   }
 
   @Test
-  void aLockInsideATransactionGetsOneWarningUnlessItsMethodBeginsANewOne() {
+  void aNewLockIsRefusedOnceItsCallersTransactionHasASnapshot() {
     onlyMongo(Orders.class)
         .run(
             context -> {
               Orders orders = context.getBean(Orders.class);
-              orders.locked(this::write);
-              inTransaction(context, "mongo", () -> orders.separate(this::write));
-              assertThat(problems(context)).isEmpty();
+              Consumer<Runnable> afterARead =
+                  call ->
+                      inTransaction(
+                          context,
+                          "mongo",
+                          () -> {
+                            mongo.findAll(Document.class, "customers");
+                            call.run();
+                          });
+              orders.fenced(this::write);
+
+              assertThatThrownBy(() -> afterARead.accept(() -> orders.locked(this::write)))
+                  .hasMessageContainingAll(".locked(", "snapshot is older", "REQUIRES_NEW");
 
               inTransaction(context, "mongo", () -> orders.locked(this::write));
-              inTransaction(context, "mongo", () -> orders.locked(this::write));
-              assertThat(problems(context))
-                  .singleElement()
-                  .asString()
-                  .contains(".locked(", "snapshot");
-              assertThat(orders()).isEqualTo(4);
+              afterARead.accept(() -> orders.separate(this::write));
+              afterARead.accept(() -> orders.joinsMongo(this::write));
+              orders.locked(() -> afterARead.accept(() -> orders.locked(this::write)));
+              assertThat(orders()).isEqualTo(5);
+              assertThat(problems(context)).isEmpty();
             });
+  }
+
+  @Test
+  void aMethodInAnAfterCommitListenerGetsANewTransaction() {
+    onlyMongo(Orders.class)
+        .run(
+            context -> {
+              Orders orders = context.getBean(Orders.class);
+              TransactionSynchronization listener =
+                  new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                      orders.joinsMongo(MongoFencingTest.this::write);
+                    }
+                  };
+              orders.joinsMongo(
+                  () -> TransactionSynchronizationManager.registerSynchronization(listener));
+              assertThat(orders()).isOne();
+            });
+  }
+
+  static class ReactiveOrders {
+    @WithLock(name = "orders")
+    public <T> Mono<T> locked(Mono<T> work) {
+      return work;
+    }
+  }
+
+  @Test
+  void aNewLockIsRefusedOnceAReactiveTransactionHasASnapshot() {
+    write();
+    try (var reactive = com.mongodb.reactivestreams.client.MongoClients.create(server.url())) {
+      var factory = new SimpleReactiveMongoDatabaseFactory(reactive, mongo.getDb().getName());
+      var transaction = TransactionalOperator.create(new ReactiveMongoTransactionManager(factory));
+      Mono<Document> insert =
+          Mono.defer(() -> new ReactiveMongoTemplate(factory).insert(new Document(), "orders"));
+      onlyMongo(ReactiveOrders.class)
+          .run(
+              context -> {
+                Mono<Document> locked = context.getBean(ReactiveOrders.class).locked(insert);
+
+                assertThatThrownBy(transaction.transactional(insert.then(locked))::block)
+                    .hasMessageContainingAll(".locked(", "snapshot is older");
+
+                transaction.transactional(locked.then(locked)).block();
+                assertThat(orders()).isEqualTo(3);
+              });
+    }
   }
 
   @Test

@@ -54,12 +54,6 @@ class PropagationTest {
       return CurrentLease.get();
     }
 
-    @WithLock(name = "mail")
-    @Transactional
-    public Lease mail() {
-      return CurrentLease.get();
-    }
-
     @Transactional(isolation = Isolation.REPEATABLE_READ)
     public void inSnapshot(Runnable work) {
       work.run();
@@ -142,27 +136,6 @@ class PropagationTest {
     assertThat(listeners.get(0)).isCompleted();
     assertThat(listeners.get(1)).isCompletedWithValue(own);
     assertThat(client.leases()).isEmpty();
-  }
-
-  @Test
-  void aFencedAfterCommitListenerMustNotJoinTheTransactionThatHasEnded() {
-    List<CompletableFuture<Lease>> listeners = new ArrayList<>();
-    accounts.inNewTransaction(() -> listeners.add(afterCommit(() -> accounts.joining(() -> {}))));
-
-    assertThatThrownBy(listeners.get(0)::join)
-        .hasMessageContainingAll("after-commit listener", "REQUIRES_NEW");
-  }
-
-  @Test
-  void anUnfencedAfterCommitListenerGetsItsLockAndOneWarning() {
-    List<CompletableFuture<Lease>> listeners = new ArrayList<>();
-    for (int i = 0; i < 2; i++) {
-      accounts.inNewTransaction(() -> listeners.add(afterCommit(accounts::mail)));
-    }
-
-    assertThat(listeners).allSatisfy(listener -> assertThat(listener).isCompleted());
-    assertThat(client.leases()).isEmpty();
-    assertThat(warnings()).singleElement().asString().contains("after-commit", "REQUIRES_NEW");
   }
 
   private List<String> warnings() {

@@ -2,7 +2,10 @@ package io.tenure.internal.spring.lock;
 
 import io.tenure.spring.TenureAutoConfiguration;
 import io.tenure.spring.WithLock;
+import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.CascadeType;
+import jakarta.persistence.Column;
+import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
@@ -11,10 +14,14 @@ import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
 import jakarta.persistence.JoinColumn;
+import jakarta.persistence.Lob;
 import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.PreUpdate;
 import jakarta.persistence.Version;
+import java.math.BigDecimal;
+import java.sql.Blob;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -93,6 +100,53 @@ final class Shop implements AutoCloseable {
     int stars;
   }
 
+  /** It has no version, and the database does not keep all of its values exactly. */
+  @Entity(name = "Account")
+  static class Account {
+    @Id long id = 1;
+    int balance;
+    String note;
+    Instant opened = Instant.ofEpochSecond(1, 123_456_789);
+    Limit overdraft = new Limit();
+    @ManyToOne Coupon coupon;
+    @Lob Blob photo;
+
+    @Column(insertable = false, updatable = false)
+    Integer created;
+
+    @Convert(converter = DraftText.class)
+    StringBuilder draft = new StringBuilder();
+
+    @ElementCollection Set<String> labels = new HashSet<>();
+  }
+
+  @Embeddable
+  static class Limit {
+    BigDecimal amount = new BigDecimal("1.2345");
+
+    @ManyToOne
+    @JoinColumn(name = "reason")
+    Coupon reason;
+
+    @Column(insertable = false, updatable = false)
+    Integer granted;
+
+    Address branch;
+  }
+
+  /** Stores a mutable value that has no {@code equals}. */
+  static class DraftText implements AttributeConverter<StringBuilder, String> {
+    @Override
+    public String convertToDatabaseColumn(StringBuilder draft) {
+      return draft == null ? null : draft.toString();
+    }
+
+    @Override
+    public StringBuilder convertToEntityAttribute(String text) {
+      return text == null ? null : new StringBuilder(text);
+    }
+  }
+
   @Entity(name = "Total")
   static class Total {
     @Id long id;
@@ -126,7 +180,13 @@ final class Shop implements AutoCloseable {
       factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
       factory.setManagedTypes(
           PersistenceManagedTypes.of(
-              Stream.of(Purchase.class, Line.class, Coupon.class, Remark.class, Total.class)
+              Stream.of(
+                      Purchase.class,
+                      Line.class,
+                      Coupon.class,
+                      Remark.class,
+                      Total.class,
+                      Account.class)
                   .map(Class::getName)
                   .toArray(String[]::new)));
       factory.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", "create-only"));

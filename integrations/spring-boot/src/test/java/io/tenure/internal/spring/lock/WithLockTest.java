@@ -339,4 +339,22 @@ class WithLockTest {
             context ->
                 assertThat(context).getFailure().hasMessageContainingAll(bean + ".run(", message));
   }
+
+  @Test
+  void aGenericMethodKeepsItsLockUntilTheStageThatItReturnsCompletes() {
+    with(
+        (accounts, client, context) -> {
+          CompletableFuture<String> work = new CompletableFuture<>();
+          CompletableFuture<String> result = accounts.locked("7", () -> work);
+          assertThat(result).isSameAs(work);
+          assertThatThrownBy(() -> accounts.impatient("7"))
+              .isInstanceOf(LockNotAcquiredException.class);
+
+          work.completeExceptionally(new IllegalStateException("the work has failed"));
+          eventually(() -> assertThat(client.leases()).isEmpty());
+
+          assertThat(accounts.<CompletableFuture<String>>locked("7", () -> work)).isDone();
+          assertThat(client.leases()).isEmpty();
+        });
+  }
 }
