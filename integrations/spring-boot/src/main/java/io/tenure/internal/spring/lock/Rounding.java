@@ -51,6 +51,7 @@ final class Rounding {
     return value;
   }
 
+  @SuppressWarnings("JavaUtilDate") // The application's entities may have such properties.
   private static @Nullable Object asTemporal(@Nullable Object value) {
     if (value instanceof Calendar calendar) {
       return calendar.toInstant();
