@@ -24,7 +24,9 @@ public final class CurrentLease {
    * suspend} function of Kotlin finds it only there.
    *
    * @return the lease, which the method must not close. If an outer method already holds some of
-   *     this method's lock names, the result is the lease that was acquired for the remaining names
+   *     this method's lock names, the result is the lease that was acquired for the remaining
+   *     names. If outer methods hold all of them, it is the newest of their leases, limited to this
+   *     method's names
    * @throws IllegalStateException if no such method is on the stack
    */
   public static Lease get() {
