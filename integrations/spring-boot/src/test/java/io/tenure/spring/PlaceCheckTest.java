@@ -64,12 +64,7 @@ class PlaceCheckTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "\\${SHOP}, ${SHOP}",
-    "\\$(SHOP), $(SHOP)",
-    "$(shop), $(shop)",
-    "${SHOP:live}, live"
-  })
+  @CsvSource({"\\${SHOP}, ${SHOP}", "\\$(SHOP), $(SHOP)", "$(shop), $(shop)", "${SHOP:live}, live"})
   void aBackslashKeepsTheNamespaceOfTheOtherReplicas(String written, String namespace)
       throws InterruptedException {
     try (CoordinationClient other =

@@ -28,8 +28,7 @@ class OtherStartsTest {
   @EnumSource
   void theJobSucceeds(SpringStart mode, @TempDir Path folder) throws Exception {
     try (StoreServer etcd = Servers.etcd().unsafeNoFsync().start();
-        CoordinationClient observer =
-            CoordinationClient.create(Backend.connect(address(etcd)));
+        CoordinationClient observer = CoordinationClient.create(Backend.connect(address(etcd)));
         ChildProgram application = mode.start(ReportsApplication.class, settings(etcd), folder)) {
       eventually(
           Duration.ofMinutes(5),

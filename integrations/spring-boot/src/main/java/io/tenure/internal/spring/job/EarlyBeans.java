@@ -44,7 +44,8 @@ final class EarlyBeans {
         effects.add("its methods with @WithLock take no lock " + names(type, WithLock.class));
       }
       if (AnnotatedMethods.existIn(type, LeaderScheduled.class)) {
-        effects.add("its methods with @LeaderScheduled never run " + names(type, LeaderScheduled.class));
+        effects.add(
+            "its methods with @LeaderScheduled never run " + names(type, LeaderScheduled.class));
       }
       if (!(bean instanceof FactoryBean) && LeaderBean.annotationOf(beans, name).isPresent()) {
         effects.add("@LeaderOnly never starts it");

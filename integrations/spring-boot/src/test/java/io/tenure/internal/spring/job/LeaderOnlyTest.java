@@ -279,6 +279,9 @@ class LeaderOnlyTest {
   @ValueSource(classes = {Outbox.class, LazyOutbox.class})
   void theAnnotationOnAnOrdinaryMethodIsRefused(Class<?> bean) {
     assertRefused(
-        application.withUserConfiguration(bean), "Outbox.send()", "every replica", "@LeaderScheduled");
+        application.withUserConfiguration(bean),
+        "Outbox.send()",
+        "every replica",
+        "@LeaderScheduled");
   }
 }

@@ -177,7 +177,7 @@ class RoutedJobTest {
   @ParameterizedTest
   @ValueSource(classes = {Fenced.class, LazyFenced.class})
   void aReplicaWithoutJobsStarts(Class<?> job) {
-    assertStarts(application(job, routing(TENANT::get))
-        .withPropertyValues("tenure.jobs.enabled=false"));
+    assertStarts(
+        application(job, routing(TENANT::get)).withPropertyValues("tenure.jobs.enabled=false"));
   }
 }

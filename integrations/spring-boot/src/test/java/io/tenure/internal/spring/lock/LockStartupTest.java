@@ -96,7 +96,12 @@ class LockStartupTest {
 
   @ParameterizedTest
   @ValueSource(
-      classes = {JobWithKeys.class, LazyJobWithKeys.class, UnfencedJob.class, LazyUnfencedJob.class})
+      classes = {
+        JobWithKeys.class,
+        LazyJobWithKeys.class,
+        UnfencedJob.class,
+        LazyUnfencedJob.class
+      })
   void aJobThatDoesNotUseTheRowMayHaveTheNameOfAFencedLock(Class<?> job) {
     assertStarts(application.withUserConfiguration(Reports.class, job));
   }

@@ -32,7 +32,11 @@ class ReadOnlyTest {
         try (ConfigurableApplicationContext context =
             new SpringApplicationBuilder(Reports.class)
                 .web(WebApplicationType.NONE)
-                .properties("spring.datasource.url=" + server.url(), "tenure.lease-ttl=5m", "tenure.single-process=true", store)
+                .properties(
+                    "spring.datasource.url=" + server.url(),
+                    "tenure.lease-ttl=5m",
+                    "tenure.single-process=true",
+                    store)
                 .run()) {
           assertThatThrownBy(context.getBean(Reports.class)::read)
               .isInstanceOf(DataAccessException.class)

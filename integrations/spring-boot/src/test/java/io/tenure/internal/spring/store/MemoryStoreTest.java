@@ -203,7 +203,8 @@ class MemoryStoreTest {
         .withConfiguration(AutoConfigurations.of(configuration))
         .withInitializer(
             context ->
-                context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+                context.addBeanFactoryPostProcessor(
+                    new LazyInitializationBeanFactoryPostProcessor()))
         .run(context -> assertThat(context.getBeanNamesForType(MongoClient.class)).hasSize(1));
     assertRefused(production.withBean(MongoClient.class, () -> mock(MongoClient.class)), "MongoDB");
     assertRefused(

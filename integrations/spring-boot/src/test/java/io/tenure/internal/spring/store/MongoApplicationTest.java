@@ -130,7 +130,11 @@ class MongoApplicationTest {
   @Tag("release")
   void aFencedJobNeedsNoBackendForMongo() {
     try (ChildProgram program =
-        start(MongoReplica.Fenced.class, List.of(REACTIVE, BACKEND), "--tenure.store=memory:", "--tenure.single-process=true")) {
+        start(
+            MongoReplica.Fenced.class,
+            List.of(REACTIVE, BACKEND),
+            "--tenure.store=memory:",
+            "--tenure.single-process=true")) {
       await(program, () -> assertThat(reports()).isNotEmpty());
     }
     assertThat(collections()).containsOnly("reports", "tenure_fence");
@@ -155,7 +159,10 @@ class MongoApplicationTest {
   void aReactiveApplicationWithAnotherStoreNeedsNoSynchronousDriver() throws InterruptedException {
     assertSucceeds(
         start(
-            MongoReplica.Reactive.class, List.of(SYNCHRONOUS, BACKEND), "--tenure.store=memory:", "--tenure.single-process=true"));
+            MongoReplica.Reactive.class,
+            List.of(SYNCHRONOUS, BACKEND),
+            "--tenure.store=memory:",
+            "--tenure.single-process=true"));
 
     assertThat(collections()).containsOnly("orders");
   }
