@@ -73,6 +73,9 @@ public final class JobStore implements Backend, StoreConnection, DataLossReports
   /** Receives the delivery of each view of a watched queue, and may delay it. */
   public Executor answersOfWatches = Runnable::run;
 
+  /** Receives each removal of an entry, and may delay it. */
+  public Executor removals = Runnable::run;
+
   /** Whether a watch begins with the view of a server that lags behind. */
   public boolean isFirstViewEmpty;
 
@@ -350,7 +353,7 @@ public final class JobStore implements Backend, StoreConnection, DataLossReports
 
     @Override
     public CompletionStage<Boolean> remove(Entry entry) {
-      return completedFuture(delete(entry.revision()));
+      return CompletableFuture.supplyAsync(() -> delete(entry.revision()), removals);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.task;
 
+import io.tenure.internal.queue.QueueContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -116,6 +117,7 @@ class DivisionTest extends TaskFixture {
     ((InternalClient) b).onKeptOut(keptOut::add);
     start(a, 2);
     start(b, 3);
+    start(c, 3);
 
     assertThat(b.health().status()).isEqualTo(Health.Status.UP);
     assertThat(problems(b))
@@ -125,6 +127,7 @@ class DivisionTest extends TaskFixture {
 
     a.close();
     assertThat(problems(b)).isEmpty();
+    assertThat(problems(c)).isEmpty();
   }
 
   @Test
@@ -135,6 +138,48 @@ class DivisionTest extends TaskFixture {
     assertThat(problems(b)).isEmpty();
     assertThat(b.latches()).isEmpty();
     assertThat(store.watchedQueues()).as("those of the first replica").isEqualTo(2);
+  }
+
+  @Test
+  void aClosingTaskDoesNotListWhoWaitsForIt() {
+    stops.addAll(List.of(TTL, TTL));
+    start(a.leaderLatch(TASK).drainWithin(DAY), 2);
+
+    place(a).closeAsync();
+    start(b, UNDIVIDED);
+
+    assertThat(running).containsExactly(2, 2);
+    assertThat(problems(a)).isEmpty();
+    turns.pass(TTL);
+  }
+
+  @Test
+  void norDoesItIfItsPlaceBecomesTheFirstMeanwhile() {
+    start(a, 2);
+    start(b.leaderLatch(TASK).drainWithin(DAY), 2);
+    start(c, UNDIVIDED);
+    stops.add(TTL);
+    place(b).closeAsync();
+    turns.settle();
+
+    a.close();
+
+    assertThat(place(b).isLeader()).isTrue();
+    assertThat(problems(b)).isEmpty();
+    turns.pass(TTL);
+  }
+
+  @Test
+  void aReplicaThatHasBecomeUnfitNoLongerListsWhoWaitsForIt() {
+    AtomicInteger fitness = new AtomicInteger(1);
+    start(a.leaderLatch(TASK).fitness(fitness::get), 2);
+    start(b, UNDIVIDED);
+
+    fitness.set(0);
+    turns.pass(TTL);
+
+    assertRunning(UNDIVIDED);
+    assertThat(problems(a)).singleElement().asString().contains("its fitness is 0");
   }
 
   @Test
@@ -290,6 +335,66 @@ class DivisionTest extends TaskFixture {
     turns.pass(TTL.multipliedBy(3));
 
     assertRunning(3);
+  }
+
+  @Test
+  void soDoesAStandbyWhoseEntryNoDrainProtects() {
+    AtomicInteger fitness = new AtomicInteger(1);
+    start(a, 4);
+    start(b.leaderLatch(TASK).drainWithin(DAY).fitness(fitness::get), 4);
+    stops.addAll(List.of(SECOND, TTL.multipliedBy(3)));
+    fitness.set(0);
+    passUntil(() -> b.leases().size() == 1);
+    fitness.set(1);
+    turns.pass(TTL);
+
+    stops.add(TTL.multipliedBy(4));
+    fitness.set(0);
+    turns.pass(TTL.multipliedBy(3));
+
+    assertThat(b.leases()).as("the shard that it has restarted").hasSize(1);
+    assertThat(place(b).revision()).isPresent();
+    turns.pass(TTL.multipliedBy(2));
+    assertThat(place(b).revision()).isEmpty();
+  }
+
+  @Test
+  void anUnfitReplicaTakesNoPlaceWhenItMakesRoom() throws InterruptedException {
+    start(a.leaderLatch(TASK).fitness(() -> 0), 2);
+
+    a.leaderLatch(TASK).start();
+
+    assertThat(candidates("orders/shards")).isEmpty();
+  }
+
+  @Test
+  void aPlaceThatMakesRoomAdmitsNoMemberWhileItsEntryIsBeingRemoved() {
+    start(a, 2);
+    QueuedLatch ahead = (QueuedLatch) a.leaderLatch(TASK).start();
+    start(b, 3);
+    store.removals = removal -> turns.schedule(removal, SECOND.toNanos());
+
+    ahead.closeAsync();
+    b.leaderLatch(TASK).start();
+
+    assertRunning(2);
+    assertThat(problems(b)).singleElement().asString().contains("in 2 shards");
+  }
+
+  @Test
+  void aTaskThatStartsWhileItsClientBeginsToCloseEnds() throws InterruptedException {
+    QueuedLatch latch = (QueuedLatch) a.leaderLatch(TASK);
+    QueueContext context = latch.context();
+    List<SingletonTask> started = new ArrayList<>();
+
+    context.lane.execute(
+        () -> {
+          context.lane.execute(context.resources::beginShutdown);
+          started.add(SingletonTask.startShards(latch, 2, (lease, shard) -> work(2)));
+        });
+
+    assertThat(started.get(0).awaitCompletion(SECOND)).isTrue();
+    assertThat(store.entries()).isEmpty();
   }
 
   private void passUntil(BooleanSupplier condition) {

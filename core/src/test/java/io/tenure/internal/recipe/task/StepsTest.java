@@ -105,6 +105,17 @@ class StepsTest extends TaskFixture {
   }
 
   @Test
+  void aStepLeavesNoTimerBehind() {
+    start(lease -> SECOND);
+    turns.pass(SECOND.multipliedBy(5));
+    int timers = turns.time.timers();
+
+    turns.pass(SECOND.multipliedBy(30));
+
+    assertThat(turns.time.timers()).isLessThanOrEqualTo(timers);
+  }
+
+  @Test
   void aStepBeginsWithoutTheInterruptFlagOfTheLastOne() {
     start(
         lease -> {
@@ -257,6 +268,20 @@ class StepsTest extends TaskFixture {
     runBesideABusyLane();
 
     assertThat(leases).hasSize(1);
+    assertNoComplaint();
+  }
+
+  @Test
+  void aBusyLaneOnlyDelaysTheNextStep() {
+    start(
+        lease -> {
+          turns.await(isLaneBusy);
+          return leases.size() == 1 ? Duration.ZERO : DAY;
+        });
+
+    runBesideABusyLane();
+
+    assertThat(begunAtMillis).containsExactly(0L, 0L);
     assertNoComplaint();
   }
 

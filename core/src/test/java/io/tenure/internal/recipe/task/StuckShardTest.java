@@ -108,8 +108,10 @@ class StuckShardTest extends TaskFixture {
     start("b");
 
     assertThat(owners.get(SHARDS - 1).replica()).isEqualTo("b");
-    assertThat(problems(first)).anyMatch(it -> it.contains("ignores its interrupt"));
+    assertThat(problems(first)).anyMatch(it -> it.contains("'mail/6/5' cannot run"));
     assertNoStandbys();
+    turns.pass(HANGS);
+    assertThat(problems(first)).isEmpty();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.task;
 
+import io.tenure.ClientBuilder;
 import io.tenure.Candidate;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
@@ -29,17 +30,23 @@ abstract class TaskFixture {
     turns.settle();
   }
 
-  final CoordinationClient client(String name) {
-    CoordinationClient client =
-        CoordinationClient.builder(store)
+  final ClientBuilder builder(String name) {
+    return CoordinationClient.builder(store)
             .candidate(name)
             .safetyMargin(SECOND)
             .ticker(turns.time)
             .scheduler(turns)
             .threadFactory(turns)
             .executor(turns)
-            .onEvent(events::add)
-            .build();
+            .onEvent(events::add);
+  }
+
+  final CoordinationClient client(String name) {
+    return client(builder(name));
+  }
+
+  final CoordinationClient client(ClientBuilder builder) {
+    CoordinationClient client = builder.build();
     clients.add(client);
     return client;
   }
