@@ -1,5 +1,7 @@
 package io.tenure.fencing;
 
+import java.sql.SQLException;
+import java.sql.Connection;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -12,6 +14,22 @@ final class Proxies {
   static <T> T of(Class<T> type, InvocationHandler handler) {
     return type.cast(
         Proxy.newProxyInstance(Proxies.class.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  interface Rewrite {
+    String apply(String sql) throws SQLException;
+  }
+
+  /** Returns a view that passes each statement to the function before it prepares the result. */
+  static Connection rewriting(Connection real, Rewrite rewrite) {
+    return of(
+        Connection.class,
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("prepareStatement")) {
+            arguments[0] = rewrite.apply((String) arguments[0]);
+          }
+          return call(real, method, arguments);
+        });
   }
 
   /** Calls the real object, and throws its original exception. */

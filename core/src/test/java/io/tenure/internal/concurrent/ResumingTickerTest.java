@@ -91,6 +91,15 @@ class ResumingTickerTest {
   }
 
   @Test
+  void timeThatHasPassedNormallyConfirmsNoJumpOfEitherClock() throws IOException {
+    advance(ofSeconds(5), ofHours(1), ofSeconds(5));
+    assertThat(elapsed()).isEqualTo(ofSeconds(5));
+
+    advance(ofSeconds(5), ofSeconds(5), ofHours(1));
+    assertThat(elapsed()).isEqualTo(ofSeconds(10));
+  }
+
+  @Test
   void theTickerDoesNotGoBackWithAnUptimeThatFollowsTheWallClock() throws IOException {
     advance(ZERO, ofHours(-1), ofHours(-1));
 

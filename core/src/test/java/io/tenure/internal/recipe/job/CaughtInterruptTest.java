@@ -1,5 +1,6 @@
 package io.tenure.internal.recipe.job;
 
+import io.tenure.internal.recipe.job.run.Attempt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
@@ -89,6 +90,22 @@ class CaughtInterruptTest extends JobFixture {
     passUntil(at(1));
 
     assertThat(verdicts.get(0)).containsInstanceOf(InterruptedException.class);
+  }
+
+  @Test
+  void theJobsThreadForgetsAnAttemptThatIsOver() {
+    List<Boolean> hasAttempt = new ArrayList<>();
+    work =
+        (lease, due) -> {
+          Thread own = Thread.currentThread();
+          hasAttempt.add(Attempt.current().isPresent());
+          store.beforeNextWrite =
+              () -> hasAttempt.add(Thread.currentThread() != own || Attempt.current().isPresent());
+        };
+    replica("one");
+    passUntil(at(1));
+
+    assertThat(hasAttempt).containsExactly(true, false);
   }
 
   @Test

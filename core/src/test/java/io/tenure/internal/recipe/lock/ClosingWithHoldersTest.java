@@ -1,5 +1,8 @@
 package io.tenure.internal.recipe.lock;
 
+import io.tenure.internal.queue.ClosingLease;
+import io.tenure.LeaseLostException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
@@ -40,6 +43,13 @@ class ClosingWithHoldersTest {
     turns.settle();
   }
 
+  /** A holder watches its entry only from its first renewal on. */
+  private void revoke(Lease lease) {
+    turns.pass(JobStore.TTL);
+    store.revokeLeader();
+    assertThat(lease.isHeld()).isFalse();
+  }
+
   @Test
   void theLeaseEndsAtOnceButItsLockStaysTakenUntilItIsClosed() throws InterruptedException {
     Lease lease = client.lock("a").acquire();
@@ -58,6 +68,31 @@ class ClosingWithHoldersTest {
   }
 
   @Test
+  void aClosingLeaseAllowsWritesOnlyWhileTheClosingClientKeepsItsLock()
+      throws InterruptedException {
+    Lease lease = client.lock("a").acquire();
+    Lease view = new ClosingLease(lease);
+    assertThat(view.ensureHeld(Duration.ZERO)).isSameAs(view);
+
+    beginClosing();
+    assertThat(view.ensureHeld(Duration.ZERO)).isSameAs(view);
+
+    lease.close();
+    turns.settle();
+    assertThatThrownBy(() -> view.ensureHeld(Duration.ZERO)).isInstanceOf(LeaseLostException.class);
+  }
+
+  @Test
+  void itAllowsNoneAfterAnotherLoss() throws InterruptedException {
+    Lease view = new ClosingLease(client.lock("a").acquire());
+
+    revoke(view);
+
+    assertThat(store.entries()).hasSize(1);
+    assertThatThrownBy(() -> view.ensureHeld(Duration.ZERO)).isInstanceOf(LeaseLostException.class);
+  }
+
+  @Test
   void theSessionFreesAllOtherLocksAfterOneSafetyMargin() throws InterruptedException {
     client.lock("a").acquire();
     client.lock("b").shared().acquire();
@@ -73,8 +108,7 @@ class ClosingWithHoldersTest {
 
   @Test
   void aHolderThatWasJustRevokedKeepsItsTimeToStop() throws InterruptedException {
-    client.lock("a").acquire();
-    store.revokeLeader();
+    revoke(client.lock("a").acquire());
 
     beginClosing();
 
