@@ -159,6 +159,20 @@ class CurrentHoldersTest {
   }
 
   @Test
+  void keepsAnAnswerThatIsYoungEnoughWhenItDropsOthers() throws Exception {
+    CurrentHolders patient =
+        new CurrentHolders(store::holder, Duration.ofSeconds(10).toNanos(), Duration.ofMinutes(1).toNanos(), () -> now);
+    store.holds("a", 5);
+
+    for (int i = 0; i < 2; i++) {
+      now += Duration.ofSeconds(6).toNanos();
+      patient.confirm(claim("a", 5));
+    }
+
+    assertThat(store.asked).isOne();
+  }
+
+  @Test
   void aVerifierAsksTheStoreIfConfigured() {
     store.holds("b", 6);
     FencingVerifier verifier =
