@@ -161,7 +161,11 @@ class CurrentHoldersTest {
   @Test
   void keepsAnAnswerThatIsYoungEnoughWhenItDropsOthers() throws Exception {
     CurrentHolders patient =
-        new CurrentHolders(store::holder, Duration.ofSeconds(10).toNanos(), Duration.ofMinutes(1).toNanos(), () -> now);
+        new CurrentHolders(
+            store::holder,
+            Duration.ofSeconds(10).toNanos(),
+            Duration.ofMinutes(1).toNanos(),
+            () -> now);
     store.holds("a", 5);
 
     for (int i = 0; i < 2; i++) {

@@ -1,11 +1,11 @@
 package io.tenure.fencing;
 
-import java.sql.SQLException;
-import java.sql.Connection;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
 
 /** Proxies of JDBC's interfaces, for tests that observe a connection or make it fail. */
 final class Proxies {

@@ -1,11 +1,11 @@
 package io.tenure.internal.recipe.job;
 
-import io.tenure.internal.recipe.job.run.Attempt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
 import io.tenure.JobRun.Outcome;
 import io.tenure.SingletonTask;
+import io.tenure.internal.recipe.job.run.Attempt;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

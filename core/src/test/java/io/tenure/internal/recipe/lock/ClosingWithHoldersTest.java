@@ -1,12 +1,12 @@
 package io.tenure.internal.recipe.lock;
 
-import io.tenure.internal.queue.ClosingLease;
-import io.tenure.LeaseLostException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.LeaseLostException;
+import io.tenure.internal.queue.ClosingLease;
 import io.tenure.internal.recipe.job.JobStore;
 import io.tenure.internal.recipe.job.Turns;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package io.tenure.internal.recipe.task;
 
-import io.tenure.internal.queue.QueueContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
@@ -10,6 +9,7 @@ import io.tenure.Health;
 import io.tenure.LeaderLatch;
 import io.tenure.SingletonTask;
 import io.tenure.internal.queue.InternalClient;
+import io.tenure.internal.queue.QueueContext;
 import io.tenure.internal.recipe.election.QueuedLatch;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -60,8 +60,7 @@ class ShardedTaskTest extends TaskFixture {
   @Test
   void closingIsNoHandoverSoAShardThatOutlastsItsDrainIsNotLost() {
     SingletonTask task =
-        SingletonTask.startShards(
-            client.leaderLatch("mail"), 1, (lease, shard) -> turns.hang(TTL));
+        SingletonTask.startShards(client.leaderLatch("mail"), 1, (lease, shard) -> turns.hang(TTL));
     turns.pass(MINUTE);
 
     task.close();

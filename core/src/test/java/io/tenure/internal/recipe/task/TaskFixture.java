@@ -1,7 +1,7 @@
 package io.tenure.internal.recipe.task;
 
-import io.tenure.ClientBuilder;
 import io.tenure.Candidate;
+import io.tenure.ClientBuilder;
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
 import io.tenure.internal.recipe.job.JobStore;
@@ -32,13 +32,13 @@ abstract class TaskFixture {
 
   final ClientBuilder builder(String name) {
     return CoordinationClient.builder(store)
-            .candidate(name)
-            .safetyMargin(SECOND)
-            .ticker(turns.time)
-            .scheduler(turns)
-            .threadFactory(turns)
-            .executor(turns)
-            .onEvent(events::add);
+        .candidate(name)
+        .safetyMargin(SECOND)
+        .ticker(turns.time)
+        .scheduler(turns)
+        .threadFactory(turns)
+        .executor(turns)
+        .onEvent(events::add);
   }
 
   final CoordinationClient client(String name) {
