@@ -233,7 +233,7 @@ class FencingVerifierTest {
   }
 
   @Test
-  void withStoredMarksANameIsInMemoryOnlyWhileItHasRequests() {
+  void withStoredMarksANameIsInMemoryOnlyWhileItHasRequests() throws Exception {
     InMemoryFencingGuard stored = new InMemoryFencingGuard();
     FencingVerifier forgetful =
         FencingVerifier.builder()
@@ -246,7 +246,8 @@ class FencingVerifierTest {
             .build();
 
     AdmittedRequest running = forgetful.admit(NAME, claim(5));
-    forgetful.admit(NAME, claim(5)).close();
+    otherThreads.submit(() -> forgetful.admit(NAME, claim(5)).close()).get(1, TimeUnit.MINUTES);
+    assertThat(forgetful.namesInMemory()).isOne();
     assertThatExceptionOfType(ClaimRefusedException.class)
         .isThrownBy(() -> forgetful.admit(NAME, claim(6)))
         .withMessageContaining("have not ended");

@@ -28,6 +28,16 @@ class InvalidNewKeyTest extends KeysFixture {
   }
 
   @Test
+  void anInvalidNameTakesNoPlaceWithinTheLimit() {
+    store.maxKeys = 1;
+    hourly("bad\nname", "good");
+    keyed("one");
+    passUntil(at(1));
+
+    assertThat(runs).containsExactly("good@0");
+  }
+
+  @Test
   void itCatchesUpOnNothingWhenAnotherLeaderFindsItRepaired() throws Exception {
     table.put("a", INVALID);
     CoordinationClient one = keyed("one");
