@@ -28,6 +28,9 @@ final class PromotionWait {
   @GuardedBy("this")
   private @Nullable Count latest;
 
+  @GuardedBy("this")
+  private Duration otherTtl = Duration.ZERO;
+
   /**
    * A wait in one {@link History}.
    *
@@ -52,8 +55,9 @@ final class PromotionWait {
     if (latest != null && latest.history().equals(history)) {
       startNanos = latest.startNanos();
     } else {
-      log.info(REASON);
+      log.info(sentence(otherTtl));
     }
+    this.otherTtl = otherTtl;
     long endNanos = startNanos + Math.max(ttl.toNanos(), otherTtl.toNanos());
     latest = new Count(history, startNanos, endNanos, keepsTimeouts);
     return nowNanos - endNanos >= 0;
@@ -80,6 +84,16 @@ final class PromotionWait {
   }
 
   synchronized List<String> problems() {
-    return latest != null && ticker.read() - latest.endNanos() < 0 ? List.of(REASON) : List.of();
+    return latest != null && ticker.read() - latest.endNanos() < 0
+        ? List.of(sentence(otherTtl))
+        : List.of();
+  }
+
+  private String sentence(Duration longestTtl) {
+    return longestTtl.compareTo(ttl) <= 0
+        ? REASON
+        : ("%s of %d s, because a session with that TTL has not reached the new primary. If its"
+                + " client has ended, delete the session's row from tenure_session")
+            .formatted(REASON, longestTtl.toSeconds());
   }
 }

@@ -7,6 +7,7 @@ import static io.tenure.testkit.Eventually.throughout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.CoordinationClient;
+import io.tenure.CoordinationEvent;
 import io.tenure.Expected;
 import io.tenure.Health;
 import io.tenure.Lease;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -95,7 +97,10 @@ class NewTimelineTest extends WithDatabase {
     database.execute("INSERT INTO tenure_session VALUES (1, 'former', 3600000, 'started 1/a/1')");
     CoordinationClient client = clientWithTtl(Duration.ofSeconds(2));
     CompletableFuture<Lease> waiting = client.lock("x").acquireAsync();
-    awaitListedWait(client);
+    eventually(
+        () ->
+            assertThat(client.health().problems())
+                .anySatisfy(it -> assertThat(it).contains("a TTL of 3600 s", "tenure_session")));
     throughout(Duration.ofSeconds(4), () -> assertThat(waiting).isNotDone());
 
     database.execute("DELETE FROM tenure_session WHERE id = 1");
@@ -105,6 +110,8 @@ class NewTimelineTest extends WithDatabase {
   @Test
   void aNewClientWaitsItOutWhileItsCellsWorkAndItsHealthIsUp() {
     CoordinationClient client = patient.client(url);
+    List<CoordinationEvent> events = new CopyOnWriteArrayList<>();
+    client.onEvent(events::add);
     CompletableFuture<Lease> waiting = client.lock("x").acquireAsync();
     awaitListedWait(client);
     CompletableFuture<?> brief = client.lock("y").tryAcquireAsync(Duration.ofMillis(100));
@@ -116,6 +123,7 @@ class NewTimelineTest extends WithDatabase {
           assertThat(List.of(waiting, brief)).noneMatch(CompletableFuture::isDone);
           assertThat(client.health().status()).isEqualTo(Health.Status.UP);
         });
+    assertThat(events).noneMatch(CoordinationEvent.Retrying.class::isInstance);
 
     recordCurrentTimeline();
     assertThat(answer(waiting).isHeld()).isTrue();

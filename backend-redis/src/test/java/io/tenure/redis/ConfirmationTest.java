@@ -87,6 +87,46 @@ class ConfirmationTest {
     }
   }
 
+  /** The Sentinel takes a silent peer for down only after a day. */
+  private StoreServer sentinelWith(String more) {
+    return volatileServer()
+        .arguments("--sentinel")
+        .configuration(
+            """
+            sentinel monitor main 127.0.0.1 %d 2
+            sentinel down-after-milliseconds main 86400000
+            %s"""
+                .formatted(primary.port(), more))
+        .start();
+  }
+
+  @Test
+  void aSentinelThatHasNotHeardFromItsPeersSinceItsStartConfirmsNothing() {
+    sentinel.kill();
+    String peer =
+        "sentinel known-sentinel main 127.0.0.1 " + sentinel.port() + " " + "a".repeat(40);
+    try (StoreServer restarted = sentinelWith(peer);
+        RedisDriver driver = open(restarted.url() + "?sentinelMaster=main")) {
+      assertThat(run(restarted, "SENTINEL", "CKQUORUM", "main")).contains("OK");
+
+      assertFails(Outcome.NOT_DONE, () -> write(driver)).hasMessageContaining("only 1 of 2");
+    }
+  }
+
+  @Test
+  void aSentinelConfirmsOnlyWhileAMajorityGreetsIt() {
+    try (StoreServer second = sentinelWith("");
+        RedisDriver driver = open(second.url() + "?sentinelMaster=main" + BRIEFLY)) {
+      awaitWrite(driver);
+
+      sentinel.pause();
+      awaitStop(driver);
+
+      sentinel.resume();
+      awaitWrite(driver);
+    }
+  }
+
   @Test
   void oneAnswerOfASentinelServesManyRequests() {
     setQuorum(1);
@@ -152,7 +192,7 @@ class ConfirmationTest {
     try (RedisDriver driver = open(address + "&sentinelUser=app&sentinelPassword=one")) {
       assertFails(Outcome.NOT_DONE, () -> write(driver)).hasMessageContaining("ckquorum");
 
-      run(sentinel, "ACL", "SETUSER", "app", "+sentinel|ckquorum");
+      run(sentinel, "ACL", "SETUSER", "app", "+sentinel|ckquorum", "+sentinel|sentinels");
       assertThatEverythingWorks(driver);
     }
   }

@@ -75,13 +75,41 @@ public class StoreException extends RuntimeException {
   public static final class InUse extends StoreException {
     private static final long serialVersionUID = 1L;
 
+    /** Whether the wait is no fault. */
+    private final boolean isPlanned;
+
     /**
-     * Creates an exception.
+     * Creates an exception. If the request keeps failing, the client's health goes down.
      *
      * @param message what is in use, and by what
      */
     public InUse(String message) {
+      this(message, false);
+    }
+
+    private InUse(String message, boolean isPlanned) {
       super(Outcome.NOT_DONE, message);
+      this.isPlanned = isPlanned;
+    }
+
+    /**
+     * Creates an exception for a wait that the backend imposes itself, and that ends by itself. The
+     * core reports no failure, so the backend should list the wait among its problems.
+     *
+     * @param message why the request has to wait
+     * @return the exception
+     */
+    public static InUse planned(String message) {
+      return new InUse(message, true);
+    }
+
+    /**
+     * Returns whether {@link #planned} has created this exception.
+     *
+     * @return true if the wait is no fault
+     */
+    public boolean isPlanned() {
+      return isPlanned;
     }
   }
 }

@@ -289,11 +289,15 @@ public final class RetryGate {
       boolean definite = Failures.isRefusal(e) || Failures.endOfSession(e).isPresent();
       if (definite || cancelled) {
         end();
-      } else if (e instanceof StoreException.InUse && !closed) {
+      } else if (e instanceof StoreException.InUse inUse && !closed) {
         reachable = true;
         answered();
-        context.needs.missing(this, waiter.what.get(), e);
-        context.events.retrying(waiter.what.get(), 0, e);
+        if (inUse.isPlanned()) {
+          context.needs.met(this);
+        } else {
+          context.needs.missing(this, waiter.what.get(), e);
+          context.events.retrying(waiter.what.get(), 0, e);
+        }
         send();
       } else {
         reachable = false;

@@ -85,6 +85,22 @@ class RetryGateTest {
   }
 
   @Test
+  void aPlannedWaitIsNoFailureEvenAfterAnOutage() {
+    send(1);
+    failAll();
+    script.time.pass(Script.PAUSE);
+
+    for (int i = 0; i < 100; i++) {
+      store.fail("read", StoreException.InUse.planned("a standby was promoted"));
+      script.time.pass(Duration.ofSeconds(1));
+    }
+
+    assertThat(store.asked()).containsExactly("read");
+    assertThat(retries()).as("of the outage").hasSize(1);
+    assertThat(script.context.needs.sentences()).isEmpty();
+  }
+
+  @Test
   void aProbeThatFindsSomethingInUseEndsTheOutage() {
     send(3);
     failAll();

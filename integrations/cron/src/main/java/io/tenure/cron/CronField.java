@@ -78,7 +78,11 @@ enum CronField {
           .map(parser)
           .toList();
     } catch (IllegalArgumentException e) {
-      throw refusal(text, "but it allows " + allowed + ", with *, ranges, lists and steps");
+      throw refusal(
+          text,
+          "but it allows "
+              + allowed
+              + ", with *, ranges, lists and steps that are no longer than the field");
     }
   }
 

@@ -4,7 +4,9 @@ import static java.util.stream.Collectors.joining;
 
 import java.sql.Blob;
 import java.sql.Clob;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.FlushMode;
@@ -24,6 +26,14 @@ import org.jspecify.annotations.Nullable;
  * It flushes nothing. The class is loaded only with Hibernate.
  */
 final class OutdatedRows {
+  private static final Set<LockMode> ROW_LOCKS =
+      EnumSet.of(
+          LockMode.WRITE,
+          LockMode.PESSIMISTIC_READ,
+          LockMode.PESSIMISTIC_WRITE,
+          LockMode.UPGRADE_NOWAIT,
+          LockMode.UPGRADE_SKIPLOCKED);
+
   private final SessionImplementor session;
   private final Object entity;
   private final EntityEntry entry;
@@ -46,8 +56,8 @@ final class OutdatedRows {
 
   private boolean hasChanged() {
     Object[] known = entry.getLoadedState();
-    // A version fails the flush, and nobody can change a row that this transaction has written.
-    if (known == null || persister.isVersioned() || entry.getLockMode() == LockMode.WRITE) {
+    // A version fails the flush, and nobody else can change a row that this transaction has locked.
+    if (known == null || persister.isVersioned() || ROW_LOCKS.contains(entry.getLockMode())) {
       return false;
     }
     Object[] stored = persister.getDatabaseSnapshot(entry.getId(), session);

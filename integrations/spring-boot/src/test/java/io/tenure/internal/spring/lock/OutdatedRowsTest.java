@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.tenure.internal.spring.lock.Shop.Account;
+import jakarta.persistence.LockModeType;
 import java.math.BigDecimal;
 import java.sql.Timestamp;
 import java.time.Instant;
@@ -111,6 +112,18 @@ class OutdatedRowsTest {
           account.note = "flushed";
           shop.entities.flush();
           shop.entities.createNativeQuery("UPDATE Account SET note = 'FLUSHED'").executeUpdate();
+          account.balance = 1;
+          shop.service.locked(() -> account.balance += 10);
+        });
+    assertThat(shop.number("SELECT balance FROM Account")).isEqualTo(11);
+  }
+
+  @Test
+  void norHasARowThatTheTransactionHasLocked() {
+    withAccount(
+        account -> {
+          shop.entities.lock(account, LockModeType.PESSIMISTIC_WRITE);
+          shop.entities.createNativeQuery("UPDATE Account SET note = 'own'").executeUpdate();
           account.balance = 1;
           shop.service.locked(() -> account.balance += 10);
         });
