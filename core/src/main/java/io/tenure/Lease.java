@@ -25,9 +25,9 @@ import java.util.concurrent.CompletionStage;
  * grants the name to no other client. <b>A lease ends</b> when you call {@link #close()} or {@link
  * #releaseAsync()}, or when it is lost for a {@link LossReason}. The client notices a loss before
  * another client can hold the name, unless the entry or the session is removed externally, the
- * store loses it in a failover, or the clock stands still, as on a suspended machine. A loss is
- * reported once through {@link #lost()}, and is final. The next acquisition creates a new lease
- * with a greater token.
+ * store loses it without Tenure noticing, a replaced primary stays writable, or the clock stands
+ * still, as while a hypervisor pauses the machine. A loss is reported once through {@link #lost()},
+ * and is final. The next acquisition creates a new lease with a greater token.
  *
  * <p>A lease is thread-safe and is not bound to a thread. <b>A lease that is never closed is
  * renewed until its client is closed</b> or its time limit passes, because the code that it

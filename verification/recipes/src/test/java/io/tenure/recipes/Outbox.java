@@ -26,7 +26,7 @@ record Outbox(
 
   private record Task(String id, String payload) {}
 
-  void send(Lease lease) throws SQLException, InterruptedException {
+  void send(Lease lease) throws SQLException {
     while (!Thread.interrupted()) {
       Task task = database.call(lease, tx -> claim(tx));
       if (task == null) {
@@ -37,10 +37,9 @@ record Outbox(
         database.run(lease, tx -> delete(tx, task));
       }
     }
-    throw new InterruptedException();
   }
 
-  void sendInSpring(Lease lease) throws InterruptedException {
+  void sendInSpring(Lease lease) {
     while (!Thread.interrupted()) {
       Task task = guard.call(lease, () -> claim(jdbc));
       if (task == null) {
@@ -51,7 +50,6 @@ record Outbox(
         guard.run(lease, () -> delete(jdbc, task));
       }
     }
-    throw new InterruptedException();
   }
 
   private boolean trySend(String payload, String idempotencyKey) {
