@@ -100,8 +100,9 @@ class CellsTest extends StoreTest {
   @Test
   void aWriteThatIsTooLongForTheServerIsRefused() throws Exception {
     StoreConnection backend = connect();
-    Expected expected = Expected.value(new byte[3 * 1024 * 1024]);
-    assertThat(StoreAnswers.outcome(backend.write(List.of(put(key(), expected, "v")))))
-        .isEqualTo(Outcome.REFUSED);
+    Expected expected = Expected.value(new byte[65_536]);
+    List<Mutation> threeMegabytes =
+        IntStream.range(0, 48).mapToObj(i -> put(key() + i, expected, "v")).toList();
+    assertThat(StoreAnswers.outcome(backend.write(threeMegabytes))).isEqualTo(Outcome.REFUSED);
   }
 }

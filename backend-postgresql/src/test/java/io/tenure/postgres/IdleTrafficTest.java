@@ -126,7 +126,7 @@ class IdleTrafficTest extends WithDatabase {
             .formatted(sessions, queue.path()));
     Entry last = answer(session.enqueue(queue, Patient.entry())).ahead().get(sessions - 1);
     EntryWatch watch =
-        new EntryWatch((PostgresSession) session, last, false, 0, listener("last"), Set.of());
+        new EntryWatch((PostgresSession) session, last, false, listener("last"), Set.of());
     try (Connection connection = Database.connect(CountingSockets.address(url))) {
       long before = CountingSockets.receivedBytes.get();
       Look look =

@@ -37,7 +37,7 @@ class LookTest extends WithDatabase {
   private EntryWatch watchInNewSession() {
     PostgresSession session = (PostgresSession) answer(patient.store(url).openSession());
     Entry own = answer(session.enqueue(X, Patient.entry())).self();
-    return new EntryWatch(session, own, true, 0, UNUSED, Set.of());
+    return new EntryWatch(session, own, true, UNUSED, Set.of());
   }
 
   private List<Row> poll(List<EntryWatch> watches) throws SQLException {
