@@ -60,17 +60,16 @@ class ProofTest {
   }
 
   @Test
-  void theFirstRenewalOfANewTermProvesNothing() throws Exception {
+  void inANewTermNoHeartbeatSucceedsUntilTheLeaseIsReplaced() throws Exception {
     etcd.grantsLeases = false;
     etcd.termOfReads = 6;
     etcd.termOfRenewals = 6;
-    assertThat(heartbeat()).isEqualTo(TTL);
-    assertThat(etcd.renewalRequests()).as("one more after each attempt to move").isBetween(2, 5);
+    for (int i = 0; i < 3; i++) {
+      assertThat(Eventually.failure(session.heartbeat())).hasMessageContaining("cannot replace");
+    }
 
-    // The session has given up waiting for a new lease, so this heartbeat is not repeated.
-    etcd.termOfReads = 7;
-    etcd.termOfRenewals = 7;
-    assertThat(heartbeat()).isZero();
+    etcd.grantsLeases = true;
+    assertThat(heartbeat()).isEqualTo(TTL);
   }
 
   @Test
