@@ -100,11 +100,11 @@ Recheck ==
   /\ Ask(FALSE)
   /\ UNCHANGED <<queue, own, goneFor, view, shown>>
 
-(* Only the next in line watches its own entry. *)
+(* Only a waiter that may be next in line watches its own entry. *)
 \* Code: QueueEntry.deleted
 NoticeDeletion ==
   /\ phase = "waiting"
-  /\ IsNextInLine
+  /\ Cardinality(view) <= IF Trusts THEN 2 ELSE 1
   /\ own # "exists"
   /\ phase' = "lost"
   /\ UNCHANGED <<queue, own, goneFor, view, shown, early, age>>

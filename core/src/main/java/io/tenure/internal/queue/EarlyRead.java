@@ -54,6 +54,10 @@ final class EarlyRead {
     return isPlanned ? Optional.of(List.of(ahead.get(ahead.size() - 2))) : Optional.empty();
   }
 
+  boolean isPlanned() {
+    return isPlanned;
+  }
+
   /**
    * Records that the queue is about to be read.
    *

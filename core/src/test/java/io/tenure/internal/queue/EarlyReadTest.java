@@ -94,6 +94,16 @@ class EarlyReadTest extends ContenderFixture {
     assertThat(reports).containsExactly("granted 1");
   }
 
+  /** Its predecessor may have given up, so that the next release admits it. */
+  @Test
+  void aWaiterInThirdPlaceNoticesItsRevocation() {
+    enterBehind(91, 92);
+
+    store.watch(1).isRevoked();
+
+    assertThat(store.asked()).containsExactly("remove 1");
+  }
+
   @Test
   void aWaiterKeepsWaitingIfTheLastButOneHasGivenUp() {
     enterBehind(91, 92, 93);
@@ -102,11 +112,11 @@ class EarlyReadTest extends ContenderFixture {
     store.read(8, 91, 93, 1);
 
     assertThat(reports).isEmpty();
-    assertThat(store.watched()).containsExactly("91@8");
+    assertThat(store.watched()).containsExactlyInAnyOrder("91@8", "1@8");
   }
 
   @ParameterizedTest
-  @CsvSource({"2, 101", "31, 130", "32, 132"})
+  @CsvSource({"3, 102", "31, 130", "32, 132"})
   void onlyAWaiterInAShortQueueWatchesTheLastButOne(int entriesAhead, int watched) {
     enterBehind(LongStream.rangeClosed(101, 100 + entriesAhead).toArray());
 

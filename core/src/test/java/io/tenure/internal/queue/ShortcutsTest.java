@@ -82,7 +82,7 @@ class ShortcutsTest extends ContenderFixture {
     store.read(8, 92, 1);
 
     assertThat(store.nextInLine).containsExactly("1 behind 92");
-    assertThat(store.watched()).containsExactlyInAnyOrder("1@8", "92@8");
+    assertThat(store.watched()).containsExactlyInAnyOrder("1@7", "92@8");
   }
 
   @Test

@@ -131,12 +131,12 @@ abstract class CostContract extends SpiGroup {
     awaitEntries(lockQueue("x"), 2);
     TestClient c = clients.join("c");
     CompletableFuture<Lease> third = c.lock("x").acquireAsync();
-    eventually(() -> assertThat(c.faults().openWatches()).isOne());
+    eventually(() -> assertThat(c.faults().openWatches()).isEqualTo(readsEarly ? 2 : 1));
 
     first.close();
     Lease next = answer(second);
     if (readsEarly) {
-      eventually(() -> assertThat(c.faults().openWatches()).as("as next in line").isEqualTo(2));
+      eventually(() -> assertThat(c.faults().calls(StoreCall.READ)).isPositive());
     }
     assertThat(c.faults().wakeUps()).isEqualTo(readsEarly ? 1 : 0);
     assertThat(third).isNotDone();
@@ -175,8 +175,9 @@ abstract class CostContract extends SpiGroup {
     // starts the second watch in advance, because it becomes the holder as soon as the current
     // holder leaves.
     eventually(() -> assertThat(waiters.get(0).faults().openWatches()).isEqualTo(2));
+    eventually(() -> assertThat(waiters.get(1).faults().openWatches()).isEqualTo(mostWoken));
     waiters.stream()
-        .skip(1)
+        .skip(2)
         .forEach(waiter -> eventually(() -> assertThat(waiter.faults().openWatches()).isOne()));
     assertThat(wakeUps(waiters)).isZero();
     for (int i = 0; i < waiters.size(); i++) {

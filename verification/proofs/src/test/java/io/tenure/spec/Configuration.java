@@ -128,7 +128,7 @@ record Configuration(String name, String violated, long states, Set<String> witn
           fails("LeaseSets/OnlyTheMissingOne", "NoDeadlock"),
           holds(
               "LeaseHandover/EarlyRead",
-              10_452,
+              10_952,
               "granted by a read",
               "a read missed the own entry",
               "granted after an early read",
