@@ -224,6 +224,23 @@ class SecuredTest {
   }
 
   @Test
+  void aPasswordThatTlsProtectsNeedsNoPing(@TempDir Path files) throws Exception {
+    Certificates certificates = Certificates.in(files, "ip:127.0.0.1");
+    try (StoreServer server =
+        volatileServer()
+            .tls(certificates.forServer(false))
+            .configuration("user app on >secret +@all ~* &*")
+            .start()) {
+      long pings = Drivers.calls(server, "ping");
+
+      openWithTls(server.url().replace("//", "//app:secret@"), certificates.context(false)).close();
+
+      assertThat(Drivers.calls(server, "auth")).isPositive();
+      assertThat(Drivers.calls(server, "ping")).isEqualTo(pings);
+    }
+  }
+
+  @Test
   void aSentinelGetsItsOwnLoginOrThatOfThePrimary() {
     try (StoreServer primary = volatileServer().start();
         StoreServer sentinel =

@@ -51,7 +51,7 @@ final class EmptyQueues {
   /** When this client left each of its own queues, oldest first. */
   private final Map<String, Long> leftAtNanos = new LinkedHashMap<>();
 
-  /** The own queues in which an entry could not be created. */
+  /** This client's queues in which an entry could not be created. */
   private final Set<String> refused = new LinkedHashSet<>();
 
   private Optional<Handle> newest = Optional.empty();

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * <p>A busy job has no such moment by itself, so the leader begins a <i>hold</i>, in which it
  * starts nothing. If attempts outlast the hold, the leader works normally until they have ended,
  * and then begins a hold that is twice as long. One long attempt therefore costs the other keys
- * only ten seconds, and attempts that always overlap cannot prevent the resignation for ever.
+ * only ten seconds, and attempts that always overlap cannot prevent the resignation forever.
  */
 final class Resignation {
   private static final long FIRST_HOLD_NANOS = TimeUnit.SECONDS.toNanos(10);

@@ -61,7 +61,7 @@ final class MethodCode extends MethodVisitor {
     this.access = access;
     this.name = name;
     this.signature = name + descriptor;
-    // Kotlin passes the own object to static methods for lambdas and default arguments.
+    // Kotlin passes "this" to the static methods for lambdas and default arguments.
     if (!is(Opcodes.ACC_STATIC) || !name.contains("$")) {
       noteReference(descriptor);
     }

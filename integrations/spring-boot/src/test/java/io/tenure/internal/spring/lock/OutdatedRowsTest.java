@@ -87,6 +87,17 @@ class OutdatedRowsTest {
   }
 
   @Test
+  void aMutableValueWithoutEqualsIsNoChange() {
+    shop.meanwhile("UPDATE Account SET draft = 'Dear customer'");
+    withAccount(
+        account -> {
+          account.note = "seen";
+          shop.service.locked(() -> account.balance += 10);
+        });
+    assertThat(shop.number("SELECT balance FROM Account")).isEqualTo(10);
+  }
+
+  @Test
   void whatAnEarlierTransactionOfTheRequestHasWrittenIsNoChange() {
     Account account = new Account();
     account.id = 2;

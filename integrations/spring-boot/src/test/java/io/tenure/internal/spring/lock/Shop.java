@@ -115,7 +115,7 @@ final class Shop implements AutoCloseable {
     Integer created;
 
     @Convert(converter = DraftText.class)
-    StringBuilder draft = new StringBuilder();
+    Draft draft = new Draft("");
 
     @ElementCollection Set<String> labels = new HashSet<>();
   }
@@ -134,16 +134,24 @@ final class Shop implements AutoCloseable {
     Address branch;
   }
 
-  /** Stores a mutable value that has no {@code equals}. */
-  static class DraftText implements AttributeConverter<StringBuilder, String> {
+  /** Hibernate cannot compare this mutable value, which is not serializable and has no equals. */
+  static class Draft {
+    String text;
+
+    Draft(String text) {
+      this.text = text;
+    }
+  }
+
+  static class DraftText implements AttributeConverter<Draft, String> {
     @Override
-    public String convertToDatabaseColumn(StringBuilder draft) {
-      return draft == null ? null : draft.toString();
+    public String convertToDatabaseColumn(Draft draft) {
+      return draft == null ? null : draft.text;
     }
 
     @Override
-    public StringBuilder convertToEntityAttribute(String text) {
-      return text == null ? null : new StringBuilder(text);
+    public Draft convertToEntityAttribute(String text) {
+      return text == null ? null : new Draft(text);
     }
   }
 
