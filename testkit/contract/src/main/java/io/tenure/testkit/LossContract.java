@@ -165,14 +165,15 @@ abstract class LossContract extends ContractGroup {
 
   @Test
   void anOutageThatEndsBeforeTheDeadlineLosesNoLease() throws InterruptedException {
-    TestClient a = clients.joinShortLived("a");
+    TestClient a = clients.joinWithFrequentRenewals("a");
     Lease lease = a.lock("x").acquire();
     a.faults().each(StoreCall.HEARTBEAT).fail(Outcome.UNKNOWN);
     a.events().await(CoordinationEvent.RenewalFailed.class);
+    Duration leftInOutage = lease.remaining();
     a.faults().clear();
 
-    throughout(
-        fixture.ttl().multipliedBy(3).dividedBy(2), () -> assertThat(lease.isHeld()).isTrue());
+    // Only a renewal makes the remaining time grow.
+    eventually(() -> assertThat(lease.remaining()).isGreaterThan(leftInOutage));
     assertThat(a.events().all(CoordinationEvent.Lost.class)).isEmpty();
   }
 
