@@ -175,6 +175,24 @@ abstract class StoreContract extends SpiGroup {
         .isGreaterThan(other.order());
   }
 
+  /** The core would otherwise mistake the work of a late request for the entry that it had. */
+  @Test
+  void aReadTellsADeletedEntryFromALaterOneWithItsId() {
+    StoreSession session = session();
+    EntrySpec spec = spec("p");
+    enqueue(session());
+    Entry deleted = answer(session.enqueue(queue, spec)).self();
+    assertThat(entries(queue).get(1).order()).isEqualTo(deleted.order());
+    assertThat(answer(probe.change(payloads(queue).get(1), Optional.empty()))).isTrue();
+    awaitEntries(queue, 1);
+
+    answer(session.enqueue(queue, spec));
+
+    Entry later = entries(queue).get(1);
+    assertThat(later.order()).isGreaterThan(deleted.order());
+    assertThat(later.revision()).isNotEqualTo(deleted.revision());
+  }
+
   @Test
   void anUpdateReplacesThePayloadAndKeepsPlaceAndRevision() {
     StoreSession session = session();
