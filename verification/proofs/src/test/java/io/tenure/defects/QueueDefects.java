@@ -232,7 +232,12 @@ final class QueueDefects {
                   ": session.store.remove(known)",
                   ": session.store.remove(known).exceptionally(e -> false)")
               .inSchedules(
-                  "LOCK", "MEMORY", Set.of(), "what has ended departs", "tokens are unique")
+                  "LOCK",
+                  "MEMORY",
+                  Set.of(),
+                  "what has ended departs",
+                  "tokens are unique",
+                  "no wake-up is lost")
               .inContract("Orphans.aFailedReleaseIsRepeatedWhileItsSessionIsRenewed"),
           CoreDefect.of(
                   "LOCAL_QUEUE_FORGETS_THE_NEXT",

@@ -33,6 +33,7 @@ final class ArrivalOrder {
 
     int gaveUp;
     long externalDeletionNanos = -1;
+    long undeliveredLossNanos = -1;
   }
 
   /** A lock call or a candidacy, tracked until the caller gets a lease or gives up. */
@@ -86,14 +87,15 @@ final class ArrivalOrder {
     }
 
     /**
-     * Returns whether this call has a valid reason to be served after later calls. One reason is
-     * that its process was paused since the call began, so it may have enqueued late, or found its
-     * lease expired and enqueued again. The other reason is that one of the process's entries in
-     * this queue was deleted or revoked externally, which can happen between the grant and the
-     * return of the call.
+     * Returns whether this call has a valid reason to be served after later calls. Since it began,
+     * its process may have been paused, so that it enqueued late. One of the process's entries in
+     * this queue may have been deleted or revoked externally. Or a lease may have been lost between
+     * its grant and the return of its call, which then begins again.
      */
     private boolean mayHaveEnteredAgain() {
-      return owner.pausedUntilNanos() >= begunNanos || line.externalDeletionNanos >= begunNanos;
+      return owner.pausedUntilNanos() >= begunNanos
+          || line.externalDeletionNanos >= begunNanos
+          || line.undeliveredLossNanos >= begunNanos;
     }
 
     /**
@@ -129,6 +131,14 @@ final class ArrivalOrder {
     Line line = lines.get(new Place(SimulatedStore.owner(entry.session()), entry.queue()));
     if (line != null) {
       line.externalDeletionNanos = world.eventLoop().nowNanos();
+    }
+  }
+
+  /** Records that a lease was lost before its caller got it. */
+  void lostUndelivered(Replica owner, QueueName queue) {
+    Line line = lines.get(new Place(owner, queue));
+    if (line != null) {
+      line.undeliveredLossNanos = world.eventLoop().nowNanos();
     }
   }
 

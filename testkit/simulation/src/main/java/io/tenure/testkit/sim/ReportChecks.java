@@ -94,6 +94,9 @@ final class ReportChecks {
         Report report = ended(owner, key);
         report.lost++;
         requireOneEnd(report, key);
+        if (!report.delivered) {
+          world.leaseChecks().arrivalOrder().lostUndelivered(owner, key.queue());
+        }
       }
       world.count("lost: " + lost.reason());
     } else {
