@@ -10,9 +10,9 @@ final class QueueDefects {
           // etcd 11456: the lock is returned without checking the lease again.
           CoreDefect.of(
                   "GRANTED_WITHOUT_CHECKING_THE_CLOCK",
-                  "internal/queue/EntryWatch.java",
-                  "context.sessions.endExpiredSessions(); event.run();",
-                  "event.run();")
+                  "internal/session/SessionKeeper.java",
+                  "if (session != null) { endIfOver(session); }",
+                  "")
               .inContract("Regressions.aWaiterWhoseLeaseLapsedIsNotGranted"),
           // CURATOR-653: ownership is concluded from the predecessor's deletion alone.
           CoreDefect.of(
