@@ -47,8 +47,9 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
       - run: mvn -B -ntp -pl backend-consul -am test -Dtest=ConsulContractTest -Dsurefire.failIfNoSpecifiedTests=false
       # Without a container engine, the tests would fall back to another server.
       - run: grep -F "image $TENURE_CONSUL_IMAGE" backend-consul/target/stores-tested.txt

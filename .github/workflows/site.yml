@@ -19,8 +19,10 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
+      - uses: ./.github/actions/maven
+      - uses: actions/setup-python@v6
       - run: site/build
         env:
           TENURE_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}

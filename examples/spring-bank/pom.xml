@@ -20,11 +20,7 @@
     <maven.install.skip>true</maven.install.skip>
     <module.name>io.tenure.examples.bank</module.name>
     <maven.compiler.parameters>true</maven.compiler.parameters>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring.version>7.1.0</spring.version>
-    <hikari.version>7.1.0</hikari.version>
-    <!-- Spring 7's tests do not run on JUnit 5. -->
-    <junit.version>6.1.3</junit.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!--
       The dependency checks are off, because starters have no classes, and because Spring Boot chooses the versions.
     -->

@@ -19,12 +19,8 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <module.name>io.tenure.examples.reports</module.name>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring.version>7.1.0</spring.version>
-    <hikari.version>7.1.0</hikari.version>
-    <jackson.version>3.1.8</jackson.version>
-    <!-- Spring 7's tests do not run on JUnit 5. -->
-    <junit.version>6.1.3</junit.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <jackson.version>3.1.9</jackson.version>
     <!--
       The dependency analysis is off, because starters have no classes, and applications use the starters' dependencies.
     -->

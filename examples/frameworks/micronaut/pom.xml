@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.micronaut.platform</groupId>
     <artifactId>micronaut-parent</artifactId>
-    <version>4.10.8</version>
+    <version>5.2.5</version>
     <relativePath/>
   </parent>
 
@@ -13,7 +13,7 @@
   <version>1.0</version>
 
   <properties>
-    <release.version>17</release.version>
+    <release.version>25</release.version>
     <exec.mainClass>com.example.Reports</exec.mainClass>
     <tenure.version>0.1.0-SNAPSHOT</tenure.version>
   </properties>

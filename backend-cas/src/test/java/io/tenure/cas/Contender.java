@@ -36,7 +36,7 @@ final class Contender implements EntryListener {
 
   private void watchLast(List<Entry> ahead, long version) {
     if (!ahead.isEmpty()) {
-      session.watch(ahead.get(ahead.size() - 1), version, this);
+      session.watch(ahead.getLast(), version, this);
     }
   }
 

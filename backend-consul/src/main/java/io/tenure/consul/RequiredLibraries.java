@@ -18,7 +18,7 @@ final class RequiredLibraries {
   private static void requireCommonsLogging() {
     try {
       // This constructor creates a logger. A lookup by name could fail in a native image.
-      var unused = new DefaultHostnameVerifier();
+      var _ = new DefaultHostnameVerifier();
     } catch (NoClassDefFoundError e) {
       throw new IllegalStateException(
           "the Consul backend's HTTP client needs commons-logging, which is not on the class path."
@@ -33,7 +33,7 @@ final class RequiredLibraries {
   private static void requireVersions() {
     try {
       // This method came with the first version that reads records.
-      var unused = new JsonArray().asList();
+      var _ = new JsonArray().asList();
       RequestConfig.custom().setNormalizeUri(false);
     } catch (NoSuchMethodError e) {
       throw new IllegalStateException(

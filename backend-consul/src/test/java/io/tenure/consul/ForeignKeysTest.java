@@ -51,9 +51,9 @@ class ForeignKeysTest extends ConsulTest {
     assertThat(entries(backend))
         .extracting(entry -> new String(entry.payload().orElseThrow(), UTF_8))
         .containsExactly("first", "second");
-    eventually(() -> assertThat(views.get(views.size() - 1).entries()).hasSize(2));
+    eventually(() -> assertThat(views.getLast().entries()).hasSize(2));
     assertThat(answer(session.withdraw(queue, second.self().id()))).isTrue();
     assertThat(answer(session.remove(first.self()))).isTrue();
-    eventually(() -> assertThat(views.get(views.size() - 1).entries()).isEmpty());
+    eventually(() -> assertThat(views.getLast().entries()).isEmpty());
   }
 }

@@ -33,7 +33,7 @@ class QueueWatchTest extends ConsulTest {
   }
 
   private Optional<List<Entry>> last() {
-    return views.isEmpty() ? Optional.empty() : Optional.of(views.get(views.size() - 1).entries());
+    return views.isEmpty() ? Optional.empty() : Optional.of(views.getLast().entries());
   }
 
   private void awaitLast(Enqueued... entries) {
@@ -112,13 +112,11 @@ class QueueWatchTest extends ConsulTest {
       Enqueued mine = answer(session.enqueue(name, entry("a")));
       List<QueueView> views = seen.get(i);
       eventually(
-          () ->
-              assertThat(ids(views.get(views.size() - 1).entries()))
-                  .containsExactly(mine.self().id()));
+          () -> assertThat(ids(views.getLast().entries())).containsExactly(mine.self().id()));
       answer(session.update(mine.self(), bytes("b")));
       eventually(
           () ->
-              assertThat(views.get(views.size() - 1).entries().get(0).payload().orElseThrow())
+              assertThat(views.getLast().entries().get(0).payload().orElseThrow())
                   .isEqualTo(bytes("b")));
     }
     assertThat(seen).allMatch(mine -> mine.size() == 3);

@@ -197,7 +197,7 @@ class SecurityTest extends ConsulTest {
     token.set(token("session_prefix \"\" { policy = \"write\" }"));
     enqueue(owner, "wakes the shared query");
 
-    WatchedEntry shared = waits.get(waits.size() - 1);
+    WatchedEntry shared = waits.getLast();
     assertThat(outcome(shared.deleted())).isEqualTo(Outcome.REFUSED);
     token.set(Permissions.MANAGEMENT);
   }

@@ -81,7 +81,7 @@ class MemberResolverTest {
     while (!lookUps.isEmpty()) {
       lookUps.remove().run();
     }
-    List<EquivalentAddressGroup> all = reported.get(reported.size() - 1);
+    List<EquivalentAddressGroup> all = reported.getLast();
     assertThat(all)
         .extracting(EquivalentAddressGroup::getAddresses)
         .containsExactly(

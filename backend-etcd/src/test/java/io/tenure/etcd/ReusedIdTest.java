@@ -144,7 +144,6 @@ class ReusedIdTest extends StoreTest {
 
   private static boolean shows(List<QueueView> views, Entry entry) {
     return !views.isEmpty()
-        && views.get(views.size() - 1).entries().stream()
-            .anyMatch(seen -> seen.order() == entry.order());
+        && views.getLast().entries().stream().anyMatch(seen -> seen.order() == entry.order());
   }
 }

@@ -195,7 +195,7 @@ class WatchesTest extends StoreTest {
   }
 
   private static QueueView last(List<QueueView> views) {
-    return views.get(views.size() - 1);
+    return views.getLast();
   }
 
   private static int payloadOfFirst(List<QueueView> views) {

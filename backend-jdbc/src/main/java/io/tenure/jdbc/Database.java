@@ -90,7 +90,7 @@ final class Database implements CasDriver.Factory, ChangingIdentity {
           MySql.prepare(
               connection,
               schema,
-              abandoned.computeIfAbsent(client, unused -> new AbandonedStatements()),
+              abandoned.computeIfAbsent(client, _ -> new AbandonedStatements()),
               hasOpened);
       case SQLITE -> Sqlite.prepare(connection, schema);
       case H2 -> H2.prepare(connection, schema);

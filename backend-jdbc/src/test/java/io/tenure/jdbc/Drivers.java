@@ -17,7 +17,7 @@ final class Drivers {
 
   static CasDriver.Factory factory(JdbcBackend backend) {
     List<CasDriver.Factory> factories = new ArrayList<>();
-    var unused =
+    var _ =
         backend
             .engine()
             .withDrivers(

@@ -259,7 +259,7 @@ final class HostRace {
         if (!haveAllAnswered) {
           askFailedHostsAgain();
         }
-        boolean unused = arrivals.tryAcquire(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = arrivals.tryAcquire(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
         continue;
       }
       if (!isInGrace) {

@@ -291,7 +291,7 @@ class HiddenRestartTest {
     answer(answer(store.openSession()).enqueue(QUEUE, spec));
     answer(store.write(List.of(creation(spec.id()))));
     List<Entry> entries = answer(store.read(QUEUE, Detail.NAMES)).entries();
-    return entries.get(entries.size() - 1);
+    return entries.getLast();
   }
 
   private static Mutation creation(String key) {

@@ -98,7 +98,7 @@ final class Credentials implements AutoCloseable {
   }
 
   private static List<byte[]> withLatest(List<byte[]> known, List<byte[]> answer) {
-    byte[] newest = known.get(known.size() - 1);
+    byte[] newest = known.getLast();
     byte[] auth = answer.get(0);
     return Arrays.equals(newest, auth) ? known : List.of(newest, auth);
   }

@@ -30,13 +30,13 @@ class QueueWatchTest extends StoreTest {
   private List<String> lastIds() {
     return views.isEmpty()
         ? List.of("nothing shown yet")
-        : views.get(views.size() - 1).entries().stream().map(Entry::id).toList();
+        : views.getLast().entries().stream().map(Entry::id).toList();
   }
 
   private List<String> lastPayloads() {
     return views.isEmpty()
         ? List.of("nothing shown yet")
-        : views.get(views.size() - 1).entries().stream()
+        : views.getLast().entries().stream()
             .map(entry -> new String(entry.payload().orElseThrow(), StandardCharsets.UTF_8))
             .toList();
   }
@@ -77,7 +77,7 @@ class QueueWatchTest extends StoreTest {
     Eventually.until("first", () -> lastPayloads().equals(List.of("eins", "zwei")));
     Eventually.answer(session.update(one, bytes("uno")));
     Eventually.until("again", () -> lastPayloads().equals(List.of("uno", "zwei")));
-    assertThat(views.get(views.size() - 1).entries().get(0).revision()).isEqualTo(one.revision());
+    assertThat(views.getLast().entries().get(0).revision()).isEqualTo(one.revision());
   }
 
   @Test

@@ -81,7 +81,7 @@ enum Action {
 
   /** Returns the last word, which tells the commands of a group apart. */
   String verb() {
-    return words.get(words.size() - 1);
+    return words.getLast();
   }
 
   /** Returns what the help calls the argument after the command, if it takes one. */

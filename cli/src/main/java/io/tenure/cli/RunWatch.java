@@ -122,7 +122,7 @@ final class RunWatch {
     if (run.attempt() != lastAttempt || failures.isEmpty()) {
       return run.attempt() > lastAttempt;
     }
-    JobRun last = failures.get(failures.size() - 1);
+    JobRun last = failures.getLast();
     return last.outcome() == JobRun.Outcome.INTERRUPTED && run.started().isAfter(last.started());
   }
 }

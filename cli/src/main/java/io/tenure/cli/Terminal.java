@@ -61,18 +61,11 @@ record Terminal(boolean isInteractive, boolean hasColour, int width) {
     }
   }
 
-  /**
-   * Tells whether the output goes to a terminal. JDK 22 to 24 return a console even when the output
-   * is redirected, so this method calls {@code Console.isTerminal} where it exists.
-   */
-  @SuppressWarnings("SystemConsoleNull")
+  /** Tells whether the output goes to a terminal. */
+  @SuppressWarnings("SystemConsoleNull") // Java 25 has no console if the output is redirected.
   private static boolean isAttached() {
     Console console = System.console();
-    try {
-      return console != null && (boolean) Console.class.getMethod("isTerminal").invoke(console);
-    } catch (ReflectiveOperationException e) {
-      return true;
-    }
+    return console != null && console.isTerminal();
   }
 
   /**

@@ -154,6 +154,6 @@ class FencingRationaleTest {
   }
 
   private static int last(List<Integer> values) {
-    return values.get(values.size() - 1);
+    return values.getLast();
   }
 }

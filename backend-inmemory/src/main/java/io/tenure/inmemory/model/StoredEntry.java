@@ -7,6 +7,7 @@ import io.tenure.spi.QueueName;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** An entry in the queue of a lock or an election, as the in-memory store keeps it. */
 public final class StoredEntry {
@@ -100,6 +101,11 @@ public final class StoredEntry {
   @Override
   public int hashCode() {
     return Long.hashCode(order);
+  }
+
+  @Override
+  public boolean equals(@Nullable Object other) {
+    return this == other;
   }
 
   private Entry entry(long shownRevision, Optional<byte[]> shownPayload) {

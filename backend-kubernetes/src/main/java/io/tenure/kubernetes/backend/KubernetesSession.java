@@ -283,7 +283,7 @@ final class KubernetesSession implements StoreSession {
    * session does not remove them from the queue's annotation.
    */
   private Enqueued enqueued(List<Entry> upToOwn) {
-    Entry own = upToOwn.get(upToOwn.size() - 1);
+    Entry own = upToOwn.getLast();
     Snapshot newest = store.cache().newest();
     Annotations now = newest.annotations();
     boolean showsOwn = now.queue(own.queue().path()).find(own).isPresent();

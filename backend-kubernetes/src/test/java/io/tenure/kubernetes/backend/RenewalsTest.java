@@ -26,7 +26,7 @@ class RenewalsTest {
           now::get,
           () -> {
             writes.add(new CompletableFuture<>());
-            return writes.get(writes.size() - 1);
+            return writes.getLast();
           });
 
   private CompletableFuture<Duration> nextHeartbeat() {

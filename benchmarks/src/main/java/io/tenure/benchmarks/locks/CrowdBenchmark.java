@@ -67,7 +67,7 @@ public final class CrowdBenchmark {
       for (int count : counts) {
         while (clients.size() < count) {
           clients.add(library.connector().connect(link));
-          clients.get(clients.size() - 1).acquirer().acquire("first").close();
+          clients.getLast().acquirer().acquire("first").close();
         }
         if (results.isEmpty()) {
           BusyRound.run(pool, clients, 1, 1, options.warmUpSeconds());

@@ -36,7 +36,7 @@ public final class Causes {
 
   private static String withRoot(String text, Throwable failure) {
     List<Throwable> chain = chain(failure);
-    Throwable root = chain.get(chain.size() - 1);
+    Throwable root = chain.getLast();
     String line = Printable.line(text);
     String rootText = Objects.requireNonNullElse(root.getMessage(), root.getClass().getName());
     boolean isNamed =

@@ -7,7 +7,6 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.spi.Ticker;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -136,20 +135,6 @@ class ResumingTickerTest {
     suspend(ofSeconds(30));
     Files.writeString(file(), "");
     assertThat(elapsed()).isZero();
-  }
-
-  /** The file imitates a security manager. */
-  @Test
-  void aFileThatMayNotBeReadIsLikeAMissingOne() {
-    File forbidden =
-        new File("uptime") {
-          @Override
-          public String getPath() {
-            throw new SecurityException();
-          }
-        };
-
-    assertThat(new ResumingTicker(() -> 7, () -> 0, forbidden).read()).isEqualTo(7);
   }
 
   @Test

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A virtual thread waits in the lane, for example for the log's lock, while others use all
- * carriers: renewals and reports continue. Before Java 21 platform threads are used instead.
+ * carriers: renewals and reports continue.
  */
 class VirtualThreadLaneTest {
   @Test
@@ -21,7 +21,7 @@ class VirtualThreadLaneTest {
     AtomicBoolean stop = new AtomicBoolean();
     CountDownLatch allBusy = new CountDownLatch(1);
     try {
-      startVirtual(
+      Thread.startVirtualThread(
           () ->
               lane.execute(
                   () -> {
@@ -30,7 +30,7 @@ class VirtualThreadLaneTest {
                   }));
       begun.await();
       for (int i = 0; i <= Runtime.getRuntime().availableProcessors(); i++) {
-        startVirtual(
+        Thread.startVirtualThread(
             () -> {
               computing.countDown();
               while (!stop.get()) {
@@ -54,18 +54,6 @@ class VirtualThreadLaneTest {
       latch.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  private static void startVirtual(Runnable task) {
-    try {
-      Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
-    } catch (NoSuchMethodException e) {
-      Thread thread = new Thread(task);
-      thread.setDaemon(true);
-      thread.start();
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(e);
     }
   }
 }

@@ -23,7 +23,7 @@ class ServerSearchTest {
     return search.read(
         () -> {
           sent.add(new CompletableFuture<>());
-          return sent.get(sent.size() - 1);
+          return sent.getLast();
         },
         probes::add);
   }

@@ -20,7 +20,7 @@ class WatchThatKeepsBreakingTest extends ContenderFixture {
 
   private Duration pause() {
     List<CoordinationEvent.Retrying> all = script.events(CoordinationEvent.Retrying.class);
-    return all.get(all.size() - 1).pause();
+    return all.getLast().pause();
   }
 
   private void breakManyTimes(Duration longest, Runnable once) {

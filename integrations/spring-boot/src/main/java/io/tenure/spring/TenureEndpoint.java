@@ -227,27 +227,23 @@ final class TenureEndpoint {
 
   private static WebEndpointResponse<Map<String, Object>> control(
       Jobs jobs, String command, String job, Optional<String> due) throws InterruptedException {
-    switch (command) {
-      case "run" -> {
-        return answer(WebEndpointResponse.STATUS_OK, "due", run(jobs, job, due).toString());
-      }
+    return switch (command) {
+      case "run" -> answer(WebEndpointResponse.STATUS_OK, "due", run(jobs, job, due).toString());
       case "reload" -> {
         jobs.reload(job);
-        return answer(WebEndpointResponse.STATUS_OK, "result", "reloading");
+        yield answer(WebEndpointResponse.STATUS_OK, "result", "reloading");
       }
-      case "cancel" -> {
-        return cancel(jobs, job, due);
-      }
+      case "cancel" -> cancel(jobs, job, due);
       case "pause" -> {
         jobs.pause(job);
-        return answer(WebEndpointResponse.STATUS_OK, "result", "paused");
+        yield answer(WebEndpointResponse.STATUS_OK, "result", "paused");
       }
       default ->
           throw new IllegalArgumentException(
               "the command must be run, repeat, pause, resume, cancel or reload, but is '"
                   + command
                   + "'");
-    }
+    };
   }
 
   private static WebEndpointResponse<Map<String, Object>> resume(

@@ -31,7 +31,7 @@ final class CallInterceptor {
   private long wakeUps;
 
   synchronized void next(StoreCall call, Fault fault) {
-    next.computeIfAbsent(call, unused -> new ArrayDeque<>()).add(fault);
+    next.computeIfAbsent(call, _ -> new ArrayDeque<>()).add(fault);
   }
 
   synchronized void each(StoreCall call, Fault fault) {

@@ -47,7 +47,7 @@ abstract class LockSetContract extends ContractGroup {
 
   private long revision(String name) {
     List<Entry> entries = payloads(lockQueue(name));
-    return entries.get(entries.size() - 1).revision();
+    return entries.getLast().revision();
   }
 
   @Test

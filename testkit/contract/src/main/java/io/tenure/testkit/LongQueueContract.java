@@ -54,7 +54,7 @@ abstract class LongQueueContract extends SpiGroup {
    * still exists.
    */
   private List<String> read(Enqueued waiter) {
-    Entry predecessor = waiter.ahead().get(waiter.ahead().size() - 1);
+    Entry predecessor = waiter.ahead().getLast();
     return answer(waiters.readAgain(waiter.self(), predecessor, connection)).entries().stream()
         .filter(entry -> entry.order() <= waiter.self().order())
         .map(Entry::id)

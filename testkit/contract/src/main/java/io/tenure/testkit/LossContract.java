@@ -100,14 +100,12 @@ abstract class LossContract extends ContractGroup {
   }
 
   private static Stream<String> leaseEvent(CoordinationEvent event) {
-    if (event instanceof CoordinationEvent.Acquired acquired) {
-      return Stream.of("acquired " + acquired.token());
-    } else if (event instanceof CoordinationEvent.Lost lost) {
-      return Stream.of("lost " + lost.token());
-    } else if (event instanceof CoordinationEvent.Released released) {
-      return Stream.of("released " + released.token());
-    }
-    return Stream.of();
+    return switch (event) {
+      case CoordinationEvent.Acquired acquired -> Stream.of("acquired " + acquired.token());
+      case CoordinationEvent.Lost lost -> Stream.of("lost " + lost.token());
+      case CoordinationEvent.Released released -> Stream.of("released " + released.token());
+      default -> Stream.of();
+    };
   }
 
   @Test

@@ -45,8 +45,7 @@ final class Diagram {
 
   private Diagram(List<TimedReport> all) {
     // The second request to stop only begins the clean-up after the drill.
-    TimedReport last =
-        only(all, What.STOP_REQUESTED).skip(1).findFirst().orElse(all.get(all.size() - 1));
+    TimedReport last = only(all, What.STOP_REQUESTED).skip(1).findFirst().orElse(all.getLast());
     moments = all.subList(0, all.indexOf(last));
     Stream<TimedReport> between = moments.stream().filter(it -> STEPS.contains(it.report().what()));
     steps = Stream.concat(Stream.concat(Stream.of(all.get(0)), between), Stream.of(last)).toList();

@@ -208,7 +208,7 @@ final class MeasuredStore {
         ttl.toMillis(),
         what,
         lengths.size(),
-        OutageTable.seconds(lengths.get(lengths.size() - 1)));
+        OutageTable.seconds(lengths.getLast()));
   }
 
   /**

@@ -33,7 +33,7 @@ record Outages(String store, Duration ttl, String what, List<Duration> lengths) 
   }
 
   Duration max() {
-    return lengths.get(lengths.size() - 1);
+    return lengths.getLast();
   }
 
   /** Returns the fraction of a day with a leader, if there is one such outage a day. */

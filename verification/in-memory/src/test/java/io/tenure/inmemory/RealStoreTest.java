@@ -85,7 +85,7 @@ class RealStoreTest {
           for (int round = 0; round < rounds; round++) {
             Enqueued enqueued = get(session.enqueue(QUEUE, entry()));
             if (!enqueued.ahead().isEmpty()) {
-              Entry last = enqueued.ahead().get(enqueued.ahead().size() - 1);
+              Entry last = enqueued.ahead().getLast();
               get(WatchedEntry.of(session, last, enqueued.version()).deleted());
             }
             assertThat(holders.incrementAndGet()).isEqualTo(1);

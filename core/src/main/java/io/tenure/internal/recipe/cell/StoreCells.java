@@ -330,20 +330,22 @@ public final class StoreCells implements Cells {
 
     private void answered(WriteOutcome outcome) {
       context.coldStart.end();
-      if (outcome instanceof WriteOutcome.Applied applied
-          && applied.versions().size() == writes.size()) {
-        applied(applied.versions());
-      } else if (outcome instanceof WriteOutcome.Mismatch mismatch
-          && mismatch.index() < writes.size()) {
-        differs(writes.get(mismatch.index()), mismatch.current());
-      } else if (outcome instanceof WriteOutcome.HolderGone && guard != null) {
-        holderGone(guard.held());
-      } else {
+      switch (outcome) {
+        case WriteOutcome.Applied applied when applied.versions().size() == writes.size() ->
+            applied(applied.versions());
+        case WriteOutcome.Mismatch mismatch when mismatch.index() < writes.size() ->
+            differs(writes.get(mismatch.index()), mismatch.current());
+        case WriteOutcome.HolderGone _ when guard != null -> holderGone(guard.held());
         // An answer that does not match the request must fail it, or the caller would wait forever.
-        failed(
-            new StoreException(
-                Outcome.UNKNOWN,
-                "the backend answered " + outcome + " to a write of " + writes.size() + " cells"));
+        case null, default ->
+            failed(
+                new StoreException(
+                    Outcome.UNKNOWN,
+                    "the backend answered "
+                        + outcome
+                        + " to a write of "
+                        + writes.size()
+                        + " cells"));
       }
     }
 

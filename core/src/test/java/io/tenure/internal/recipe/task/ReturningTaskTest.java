@@ -25,7 +25,7 @@ class ReturningTaskTest {
 
   private Thread thread(Runnable task) {
     threads.add(new Thread(task));
-    return threads.get(threads.size() - 1);
+    return threads.getLast();
   }
 
   private void elect() {
@@ -33,7 +33,7 @@ class ReturningTaskTest {
   }
 
   private void awaitRelease() throws InterruptedException {
-    threads.get(threads.size() - 1).join();
+    threads.getLast().join();
     store.take("remove " + entries).complete(true);
   }
 

@@ -13,7 +13,7 @@ import java.util.Optional;
  * go.mod}, which names the programs with {@code tool} and pins every version, and the {@code
  * go.sum}. For a custom program, the folder also has a {@code main.go}.
  *
- * <p>The programs stay in the user's cache, so all JVMs share one build. Go 1.21 or newer must be
+ * <p>The programs stay in the user's cache, so all JVMs share one build. Go 1.27 or newer must be
  * on the {@code PATH}. Go then downloads the toolchain version that {@code go.mod} asks for.
  */
 public final class GoPrograms {

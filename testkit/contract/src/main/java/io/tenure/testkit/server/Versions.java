@@ -66,7 +66,7 @@ final class Versions {
     return switch (asked) {
       case ANY -> ANY;
       case "oldest" -> tested.get(0);
-      case "newest" -> tested.get(tested.size() - 1);
+      case "newest" -> tested.getLast();
       case READY -> Programs.ready(store);
       default ->
           COMPLETE.matcher(asked).matches() || tested.contains(asked)

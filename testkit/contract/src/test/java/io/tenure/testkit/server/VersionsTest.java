@@ -47,7 +47,7 @@ class VersionsTest {
       names = {"MARIADB", "MYSQL", "MONGODB"})
   void aVersionIsNamedByItsPlaceItsBeginningOrInFull(Store store) {
     List<String> tested = store.testedVersions();
-    String newest = tested.get(tested.size() - 1);
+    String newest = tested.getLast();
 
     assertThat(Versions.resolve(store, "oldest")).isEqualTo(tested.get(0));
     assertThat(Versions.resolve(store, "newest")).isEqualTo(newest);

@@ -85,26 +85,30 @@ final class ReportChecks {
 
   /** Records and checks an event that a client has reported. */
   void event(Replica owner, CoordinationEvent event) {
-    if (event instanceof CoordinationEvent.Acquired acquired) {
-      keys(owner, acquired.name(), acquired.token()).forEach(key -> acquired(owner, key, acquired));
-    } else if (event instanceof CoordinationEvent.Released released) {
-      keys(owner, released.name(), released.token()).forEach(key -> released(owner, key));
-    } else if (event instanceof CoordinationEvent.Lost lost) {
-      for (EntryKey key : keys(owner, lost.name(), lost.token())) {
-        Report report = ended(owner, key);
-        report.lost++;
-        requireOneEnd(report, key);
-        if (!report.delivered) {
-          world.leaseChecks().arrivalOrder().lostUndelivered(owner, key.queue());
+    switch (event) {
+      case CoordinationEvent.Acquired acquired ->
+          keys(owner, acquired.name(), acquired.token())
+              .forEach(key -> acquired(owner, key, acquired));
+      case CoordinationEvent.Released released ->
+          keys(owner, released.name(), released.token()).forEach(key -> released(owner, key));
+      case CoordinationEvent.Lost lost -> {
+        for (EntryKey key : keys(owner, lost.name(), lost.token())) {
+          Report report = ended(owner, key);
+          report.lost++;
+          requireOneEnd(report, key);
+          if (!report.delivered) {
+            world.leaseChecks().arrivalOrder().lostUndelivered(owner, key.queue());
+          }
         }
+        world.count("lost: " + lost.reason());
       }
-      world.count("lost: " + lost.reason());
-    } else {
-      if (event instanceof CoordinationEvent.DrainTimedOut drain) {
-        keys(owner, drain.name(), drain.token())
-            .forEach(key -> of(key, owner).drainTimedOut = true);
+      default -> {
+        if (event instanceof CoordinationEvent.DrainTimedOut drain) {
+          keys(owner, drain.name(), drain.token())
+              .forEach(key -> of(key, owner).drainTimedOut = true);
+        }
+        world.count(event.getClass().getSimpleName());
       }
-      world.count(event.getClass().getSimpleName());
     }
   }
 

@@ -42,7 +42,7 @@ final class SimulatedTestExtension implements InvocationInterceptor, ParameterRe
 
   @Override
   public void interceptTestMethod(
-      Invocation<Void> invocation,
+      Invocation<@Nullable Void> invocation,
       ReflectiveInvocationContext<Method> called,
       ExtensionContext context) {
     invocation.skip();

@@ -158,7 +158,7 @@ final class Checker {
       }
     }
     for (List<Event> events : history.acquisitions().values()) {
-      Event last = events.get(events.size() - 1);
+      Event last = events.getLast();
       if (last.what() == What.INVOKED && !killed.contains(last.client())) {
         report(
             last.nanos(), last.name(), last.client() + " sent a request that was never answered");

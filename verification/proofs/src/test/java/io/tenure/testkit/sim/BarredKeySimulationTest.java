@@ -195,8 +195,7 @@ class BarredKeySimulationTest {
             isOver = true;
             List<Attempt> healthy = attempts(HEALTHY);
             assertThat(gaps(healthy)).allMatch(gap -> gap.compareTo(longestGap) < 0);
-            assertThat(healthy.get(healthy.size() - 1).begun())
-                .isGreaterThan(sim.now().minus(longestGap));
+            assertThat(healthy.getLast().begun()).isGreaterThan(sim.now().minus(longestGap));
             check.run();
           });
     }

@@ -28,7 +28,7 @@ final class MoveRule {
         way.stream()
             .flatMap(entry -> Announcements.number(entry, Identity.TTL).stream())
             .allMatch(ttlMillis -> hasTime(idle, Duration.ofMillis(ttlMillis), store));
-    return hasTime && !way.isEmpty() ? Optional.of(way.get(way.size() - 1)) : Optional.empty();
+    return hasTime && !way.isEmpty() ? Optional.of(way.getLast()) : Optional.empty();
   }
 
   /** Returns whether the next run starts on time even if a successor with this TTL is dead. */

@@ -46,7 +46,7 @@ public final class JobIndex {
     do {
       String key = key(pages.size());
       pages.add(new Page(key, reader.get(key)));
-    } while (pages.get(pages.size() - 1).cell().isPresent());
+    } while (pages.getLast().cell().isPresent());
     return pages;
   }
 

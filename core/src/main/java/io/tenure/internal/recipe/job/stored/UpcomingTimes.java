@@ -77,7 +77,7 @@ public record UpcomingTimes(Instant after, List<Instant> times, Optional<Instant
   }
 
   public Instant last() {
-    return times.get(times.size() - 1);
+    return times.getLast();
   }
 
   /** Returns whether a schedule would catch up on a time that this list shows was never due. */

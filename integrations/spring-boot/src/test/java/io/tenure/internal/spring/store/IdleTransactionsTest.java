@@ -75,7 +75,7 @@ class IdleTransactionsTest {
     void admitKeepsTheLimitOfRequireUnlessASavepointHasUndoneIt() {
       start(
           "",
-          unused -> {
+          _ -> {
             try (var client =
                 CoordinationClient.builder(
                         PostgresBackend.using(new DriverManagerDataSource(server.url())))
@@ -124,7 +124,7 @@ class IdleTransactionsTest {
     void afterRequireTheAdviceNamesTheLimitInForce(String limit, int seconds, String setting) {
       start(
           limit,
-          unused -> {
+          _ -> {
             var other = new DriverManagerDataSource(server.url());
             try (var client =
                 CoordinationClient.builder(PostgresBackend.using(other))

@@ -1,6 +1,6 @@
 module tenure/consul
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/hashicorp/consul
 
