@@ -23,14 +23,13 @@ final class ScopedWork<T extends @Nullable Object> {
     // If the caller cancels the result or lets it time out, stop waiting for the lock. If the lock
     // was already granted, cancel() has no effect.
     scoped.result.whenComplete((value, error) -> request.cancel(false));
-    request.whenComplete(
-        (lease, error) -> {
-          if (error == null) {
-            scoped.run(lease);
-          } else {
-            scoped.result.completeExceptionally(error);
-          }
-        });
+    request.whenComplete((lease, error) -> {
+      if (error == null) {
+        scoped.run(lease);
+      } else {
+        scoped.result.completeExceptionally(error);
+      }
+    });
     return scoped.result;
   }
 

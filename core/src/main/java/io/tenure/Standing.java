@@ -40,10 +40,8 @@ public record Standing(
     String place = position == 0 ? "" : ", number " + position;
     String ahead =
         leader
-            .map(
-                first ->
-                    ", behind %s on %s (token %s)"
-                        .formatted(first.id(), first.host(), first.token()))
+            .map(first ->
+                ", behind %s on %s (token %s)".formatted(first.id(), first.host(), first.token()))
             .orElse("");
     return "waits in election '%s' for %s%s%s; after a crash of the leader another one leads within %s"
         .formatted(election, time, place, ahead, Durations.format(takeover));

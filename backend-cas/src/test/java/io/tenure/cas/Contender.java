@@ -47,11 +47,10 @@ final class Contender implements EntryListener {
       client
           .connection
           .read(QUEUE, Detail.NAMES)
-          .thenAccept(
-              view ->
-                  watchLast(
-                      view.entries().stream().filter(it -> it.order() < entry.order()).toList(),
-                      view.version()));
+          .thenAccept(view ->
+              watchLast(
+                  view.entries().stream().filter(it -> it.order() < entry.order()).toList(),
+                  view.version()));
     }
   }
 

@@ -11,13 +11,12 @@ final class Records implements CasDriver {
   @Override
   public Map<String, Stored> read(Map<String, Long> knownTags) {
     Map<String, Stored> found = new TreeMap<>();
-    knownTags.forEach(
-        (key, known) -> {
-          Stored stored = records.get(key);
-          if (stored != null) {
-            found.put(key, stored.tag() == known ? new Stored(known, new byte[0]) : stored);
-          }
-        });
+    knownTags.forEach((key, known) -> {
+      Stored stored = records.get(key);
+      if (stored != null) {
+        found.put(key, stored.tag() == known ? new Stored(known, new byte[0]) : stored);
+      }
+    });
     return found;
   }
 
@@ -43,11 +42,10 @@ final class Records implements CasDriver {
   /** Tells whether the records pass the checks of {@link #swapChecked}. */
   boolean pass(Map<String, Long> checks) {
     return checks.entrySet().stream()
-        .allMatch(
-            check ->
-                check.getValue() == 0
-                    ? records.containsKey(check.getKey())
-                    : tagOf(check.getKey()) == check.getValue());
+        .allMatch(check ->
+            check.getValue() == 0
+                ? records.containsKey(check.getKey())
+                : tagOf(check.getKey()) == check.getValue());
   }
 
   Map<String, Stored> snapshot() {

@@ -175,12 +175,9 @@ final class ConsulSession implements StoreSession {
   public CompletionStage<List<Enqueued>> tryEnqueue(
       Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
     Map<QueueName, EntrySpec> copy = new LinkedHashMap<>(specs);
-    return request(
-        () ->
-            attempts.attempt(
-                copy,
-                grants,
-                () -> StoreSession.super.tryEnqueue(copy, grants).toCompletableFuture()));
+    return request(() ->
+        attempts.attempt(
+            copy, grants, () -> StoreSession.super.tryEnqueue(copy, grants).toCompletableFuture()));
   }
 
   @Override
@@ -197,10 +194,9 @@ final class ConsulSession implements StoreSession {
   public CompletionStage<QueueView> readAgain(
       Entry own, Entry predecessor, StoreConnection connection) {
     return request(() -> entries.readHead(own, predecessor))
-        .thenCompose(
-            head ->
-                head.map(CompletableFuture::completedStage)
-                    .orElseGet(() -> StoreSession.super.readAgain(own, predecessor, connection)));
+        .thenCompose(head ->
+            head.map(CompletableFuture::completedStage)
+                .orElseGet(() -> StoreSession.super.readAgain(own, predecessor, connection)));
   }
 
   @Override
@@ -247,19 +243,18 @@ final class ConsulSession implements StoreSession {
     try {
       RegressionDetector.requireSameEpoch(openedAt);
       return send.get()
-          .handle(
-              (answer, error) -> {
-                RegressionDetector.requireSameEpoch(openedAt);
-                if (error != null) {
-                  StoreException known =
-                      ErrorMapper.lost(Request.WRITE, "use the session " + id, error);
-                  if (known.outcome() == Outcome.SESSION_GONE) {
-                    ended.complete(known);
-                  }
-                  throw known;
-                }
-                return answer;
-              });
+          .handle((answer, error) -> {
+            RegressionDetector.requireSameEpoch(openedAt);
+            if (error != null) {
+              StoreException known =
+                  ErrorMapper.lost(Request.WRITE, "use the session " + id, error);
+              if (known.outcome() == Outcome.SESSION_GONE) {
+                ended.complete(known);
+              }
+              throw known;
+            }
+            return answer;
+          });
     } catch (StoreException e) {
       return CompletableFuture.failedFuture(e);
     }
@@ -285,19 +280,18 @@ final class ConsulSession implements StoreSession {
     String what = "destroy the session " + id;
     return agent
         .destroySession(what, id)
-        .<@Nullable Void>thenApply(
-            reply -> {
-              if (ErrorMapper.isDenied(reply.body())) {
-                throw ErrorMapper.refused(Request.WRITE, what, reply);
-              }
-              // Only a success with the body "true" confirms the destruction. Any other answer may
-              // come from a proxy while the agent is down.
-              if (!reply.isOk() || !reply.body().strip().equals("true")) {
-                throw new StoreException(Outcome.UNKNOWN, "cannot " + what + ": " + reply);
-              }
-              closed.complete(null);
-              return null;
-            });
+        .<@Nullable Void>thenApply(reply -> {
+          if (ErrorMapper.isDenied(reply.body())) {
+            throw ErrorMapper.refused(Request.WRITE, what, reply);
+          }
+          // Only a success with the body "true" confirms the destruction. Any other answer may
+          // come from a proxy while the agent is down.
+          if (!reply.isOk() || !reply.body().strip().equals("true")) {
+            throw new StoreException(Outcome.UNKNOWN, "cannot " + what + ": " + reply);
+          }
+          closed.complete(null);
+          return null;
+        });
   }
 
   /** Completes when the session has been closed. */

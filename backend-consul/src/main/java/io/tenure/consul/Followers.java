@@ -78,14 +78,13 @@ final class Followers implements AutoCloseable {
       if (closed) {
         throw new StoreException(Outcome.REFUSED, "the Consul backend is closed");
       }
-      agent.runWaiting(
-          () -> {
-            try {
-              feed.run();
-            } finally {
-              ended.run();
-            }
-          });
+      agent.runWaiting(() -> {
+        try {
+          feed.run();
+        } finally {
+          ended.run();
+        }
+      });
       return Optional.empty();
     } catch (StoreException e) {
       ended.run();

@@ -40,10 +40,9 @@ final class LargeTree {
   CompletableFuture<Snapshot> read(KeyRange tree) {
     return agent
         .read(what, new KeyRange(tree.path(), KeyRange.Scope.NAMES))
-        .thenCompose(
-            names ->
-                entries(names.pairs().stream().filter(Keys::isEntry).map(Pair::key).toList())
-                    .thenApply(entries -> new Snapshot(entries, names.index())));
+        .thenCompose(names ->
+            entries(names.pairs().stream().filter(Keys::isEntry).map(Pair::key).toList())
+                .thenApply(entries -> new Snapshot(entries, names.index())));
   }
 
   private CompletableFuture<List<Pair>> entries(List<String> keys) {
@@ -57,11 +56,10 @@ final class LargeTree {
         .escapedKeys()
         .trees(what, keys)
         .thenApply(Snapshot::held)
-        .exceptionallyCompose(
-            error ->
-                ErrorMapper.isTooLarge(error) && keys.size() > 1
-                    ? halves(keys)
-                    : CompletableFuture.failedFuture(error));
+        .exceptionallyCompose(error ->
+            ErrorMapper.isTooLarge(error) && keys.size() > 1
+                ? halves(keys)
+                : CompletableFuture.failedFuture(error));
   }
 
   private CompletableFuture<List<Pair>> halves(List<String> keys) {

@@ -82,13 +82,12 @@ final class RegressionDetector {
   void checkInBackground() {
     if (checkPending.compareAndSet(false, true)) {
       checkIndex()
-          .whenComplete(
-              (done, error) -> {
-                checkPending.set(false);
-                if (error != null) {
-                  log.debug("the store's index could not be read", error);
-                }
-              });
+          .whenComplete((done, error) -> {
+            checkPending.set(false);
+            if (error != null) {
+              log.debug("the store's index could not be read", error);
+            }
+          });
     }
   }
 
@@ -97,15 +96,14 @@ final class RegressionDetector {
     Mark sentAt = mark();
     return agent
         .read("read the store's index", neverWritten)
-        .thenAccept(
-            now -> {
-              // This read asks for a key that should not exist, because Consul then answers with
-              // the index of the whole store. If someone has created the key, the answer has only
-              // that key's index, and is ignored.
-              if (now.pairs().isEmpty()) {
-                answered(sentAt, now.index());
-              }
-            });
+        .thenAccept(now -> {
+          // This read asks for a key that should not exist, because Consul then answers with
+          // the index of the whole store. If someone has created the key, the answer has only
+          // that key's index, and is ignored.
+          if (now.pairs().isEmpty()) {
+            answered(sentAt, now.index());
+          }
+        });
   }
 
   /**

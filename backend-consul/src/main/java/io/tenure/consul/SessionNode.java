@@ -53,20 +53,19 @@ final class SessionNode {
             Map.of("purpose", "Sessions of Tenure. Removing this node ends them all."));
     return agent
         .put(what, "/v1/catalog/register", Json.write(node))
-        .thenAccept(
-            reply -> {
-              if (ErrorMapper.isDenied(reply.body())) {
-                throw new StoreException(
-                    Outcome.REFUSED,
-                    "cannot open a session: Consul has no node "
-                        + name
-                        + ", and this token may not register it. An operator has to register the"
-                        + " node once (see docs/backends/consul.md, \"Sessions\"): "
-                        + reply);
-              }
-              if (!reply.isOk()) {
-                throw ErrorMapper.refused(Request.WRITE, what, reply);
-              }
-            });
+        .thenAccept(reply -> {
+          if (ErrorMapper.isDenied(reply.body())) {
+            throw new StoreException(
+                Outcome.REFUSED,
+                "cannot open a session: Consul has no node "
+                    + name
+                    + ", and this token may not register it. An operator has to register the"
+                    + " node once (see docs/backends/consul.md, \"Sessions\"): "
+                    + reply);
+          }
+          if (!reply.isOk()) {
+            throw ErrorMapper.refused(Request.WRITE, what, reply);
+          }
+        });
   }
 }

@@ -56,13 +56,12 @@ final class SessionRevisionKey {
     return change
         .lock(range.path(), content.getBytes(US_ASCII), session)
         .send(agent, what)
-        .thenApply(
-            result -> {
-              if (result.failure() == null) {
-                removedHeads.applied(heads);
-              }
-              return recordAndStripRevision(result);
-            });
+        .thenApply(result -> {
+          if (result.failure() == null) {
+            removedHeads.applied(heads);
+          }
+          return recordAndStripRevision(result);
+        });
   }
 
   private Result recordAndStripRevision(Result result) {
@@ -91,14 +90,13 @@ final class SessionRevisionKey {
     agent
         .read("read the newest revision of " + session, range)
         .thenCompose(now -> isWriteLost(now, written))
-        .whenComplete(
-            (isWriteLost, error) -> {
-              if (error != null) {
-                log.debug("cannot check whether Consul lost history", error);
-              } else if (isWriteLost) {
-                regressions.onWriteLost(sentAt, written);
-              }
-            });
+        .whenComplete((isWriteLost, error) -> {
+          if (error != null) {
+            log.debug("cannot check whether Consul lost history", error);
+          } else if (isWriteLost) {
+            regressions.onWriteLost(sentAt, written);
+          }
+        });
     return true;
   }
 

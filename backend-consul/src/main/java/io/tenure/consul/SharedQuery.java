@@ -125,17 +125,16 @@ final class SharedQuery implements Feed.Reader {
       agent
           .read(what, follower.range())
           .thenApply(now -> !follower.isOver() && follower.onSnapshot(now))
-          .whenComplete(
-              (keepFollowing, error) -> {
-                if (error != null) {
-                  fail(ErrorMapper.lost(ErrorMapper.Request.READ, what, error));
-                }
-                if (error != null || !keepFollowing) {
-                  leave(this);
-                } else if (triggers.addAndGet(-answered) > 0) {
-                  read();
-                }
-              });
+          .whenComplete((keepFollowing, error) -> {
+            if (error != null) {
+              fail(ErrorMapper.lost(ErrorMapper.Request.READ, what, error));
+            }
+            if (error != null || !keepFollowing) {
+              leave(this);
+            } else if (triggers.addAndGet(-answered) > 0) {
+              read();
+            }
+          });
     }
 
     void fail(StoreException e) {

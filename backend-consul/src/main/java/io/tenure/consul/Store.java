@@ -83,26 +83,24 @@ final class Store implements StoreConnection {
   public CompletableFuture<StoreSession> openSession() {
     Mark openedAt = parts.regressions().mark();
     return create()
-        .thenCompose(
-            reply ->
-                SessionNode.isMissing(reply)
-                    ? SessionNode.register(parts.agent(), node, settings.datacenter())
-                        .thenCompose(done -> create())
-                    : CompletableFuture.completedFuture(reply))
-        .thenApply(
-            reply -> {
-              if (ErrorMapper.hasTooManyConnections(reply)) {
-                // The agent has reached its connection limit. The failure is reported as permanent,
-                // because a retry would take connections away from clients that already have a
-                // session.
-                throw new StoreException(
-                    Outcome.REFUSED, "cannot " + OPEN + ": " + reply + ErrorMapper.hint(reply));
-              }
-              if (!reply.isOk()) {
-                throw ErrorMapper.refused(Request.WRITE, OPEN, reply);
-              }
-              return opened(openedAt, Json.read(reply.body(), ConsulSession.Shown.class).id());
-            });
+        .thenCompose(reply ->
+            SessionNode.isMissing(reply)
+                ? SessionNode.register(parts.agent(), node, settings.datacenter())
+                    .thenCompose(done -> create())
+                : CompletableFuture.completedFuture(reply))
+        .thenApply(reply -> {
+          if (ErrorMapper.hasTooManyConnections(reply)) {
+            // The agent has reached its connection limit. The failure is reported as permanent,
+            // because a retry would take connections away from clients that already have a
+            // session.
+            throw new StoreException(
+                Outcome.REFUSED, "cannot " + OPEN + ": " + reply + ErrorMapper.hint(reply));
+          }
+          if (!reply.isOk()) {
+            throw ErrorMapper.refused(Request.WRITE, OPEN, reply);
+          }
+          return opened(openedAt, Json.read(reply.body(), ConsulSession.Shown.class).id());
+        });
   }
 
   private CompletableFuture<Reply> create() {

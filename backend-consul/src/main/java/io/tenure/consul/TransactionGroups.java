@@ -59,18 +59,16 @@ final class TransactionGroups {
     group.forEach(change -> all.addAll(change.operations()));
     return revisionKey
         .send(all, what)
-        .thenApply(
-            result -> {
-              if (result.failure() != null) {
-                throw new StoreException(
-                    Outcome.NOT_DONE, "cannot " + what + ": " + result.failure());
-              }
-              Map<String, List<Pair>> byQueue =
-                  result.pairs().stream().collect(groupingBy(pair -> Keys.directory(pair.key())));
-              return group.stream()
-                  .map(change -> byQueue.getOrDefault(keys.queue(change.queue()), List.of()))
-                  .map(pairs -> new Result(pairs, null))
-                  .toList();
-            });
+        .thenApply(result -> {
+          if (result.failure() != null) {
+            throw new StoreException(Outcome.NOT_DONE, "cannot " + what + ": " + result.failure());
+          }
+          Map<String, List<Pair>> byQueue =
+              result.pairs().stream().collect(groupingBy(pair -> Keys.directory(pair.key())));
+          return group.stream()
+              .map(change -> byQueue.getOrDefault(keys.queue(change.queue()), List.of()))
+              .map(pairs -> new Result(pairs, null))
+              .toList();
+        });
   }
 }

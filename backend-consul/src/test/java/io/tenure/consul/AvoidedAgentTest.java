@@ -93,11 +93,10 @@ class AvoidedAgentTest extends ConsulTest {
   void requestsToAFailedAgentAreSentToAnotherOne() throws Exception {
     FakeAgent failing =
         closeLater(
-            FakeAgent.start(
-                asked ->
-                    asked.uri().contains("index=")
-                        ? new CompletableFuture<>()
-                        : new Answer(500, "leadership lost while committing log", Map.of()).now()));
+            FakeAgent.start(asked ->
+                asked.uri().contains("index=")
+                    ? new CompletableFuture<>()
+                    : new Answer(500, "leadership lost while committing log", Map.of()).now()));
     ConsulBackend.Builder builder =
         ConsulBackend.builder(failing.url() + "," + cluster.leader().url())
             .maxWait(Duration.ofHours(1));

@@ -38,11 +38,10 @@ class ConsulApiTest extends ConsulTest {
     answer(backend.get("k"));
     assertThat(agent.asked())
         .isNotEmpty()
-        .allSatisfy(
-            asked -> {
-              assertThat(asked.header("X-consul-token")).isEqualTo("secret");
-              assertThat(asked.uri()).contains("?consistent").endsWith("&ns=a+b");
-            });
+        .allSatisfy(asked -> {
+          assertThat(asked.header("X-consul-token")).isEqualTo("secret");
+          assertThat(asked.uri()).contains("?consistent").endsWith("&ns=a+b");
+        });
   }
 
   @Test
@@ -81,13 +80,11 @@ class ConsulApiTest extends ConsulTest {
     FakeAgent agent = closeLater(FakeAgent.silent());
     StoreConnection backend =
         closeLater(ConsulApi.using(client(agent.url())).open(spec(TTL, Duration.ofMillis(50))));
-    eventually(
-        () ->
-            assertThat(failure(backend.openSession()))
-                .hasMessageContaining("has not answered 32 requests")
-                .isInstanceOfSatisfying(
-                    StoreException.class,
-                    e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_DONE)));
+    eventually(() ->
+        assertThat(failure(backend.openSession()))
+            .hasMessageContaining("has not answered 32 requests")
+            .isInstanceOfSatisfying(
+                StoreException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.NOT_DONE)));
     agent.awaitAsked(LentHttp.MAX_UNANSWERED);
     assertThat(agent.asked()).hasSize(LentHttp.MAX_UNANSWERED);
   }

@@ -64,13 +64,15 @@ class ConsulAssumptionsTest {
     operator.put(
         "/v1/catalog/register",
         """
-        {"Node": "%s", "Address": "127.0.0.1"%s}"""
+        {"Node": "%s", "Address": "127.0.0.1"%s}\
+        """
             .formatted(node, more));
   }
 
   private static String check(String id, String status) {
     return """
-        , "Check": {"CheckID": "%1$s", "Name": "%1$s", "Status": "%2$s"}"""
+    , "Check": {"CheckID": "%1$s", "Name": "%1$s", "Status": "%2$s"}\
+    """
         .formatted(id, status);
   }
 
@@ -80,7 +82,8 @@ class ConsulAssumptionsTest {
         "/v1/session/create",
         """
         {"Node": "%s", "TTL": "%s", "Behavior": "delete", "LockDelay": "0s",
-         "NodeChecks": [], "Checks": []}"""
+         "NodeChecks": [], "Checks": []}\
+        """
             .formatted(node, ttl));
   }
 

@@ -133,11 +133,10 @@ abstract class ConsulTest {
   /** The outcome of a request that is repeated until its outcome is known. */
   static StoreException.Outcome refused(Supplier<CompletionStage<?>> request) {
     AtomicReference<StoreException.Outcome> outcome = new AtomicReference<>();
-    eventually(
-        () -> {
-          outcome.set(outcome(request.get()));
-          assertThat(outcome.get()).isNotIn(Outcome.UNKNOWN, Outcome.NOT_DONE);
-        });
+    eventually(() -> {
+      outcome.set(outcome(request.get()));
+      assertThat(outcome.get()).isNotIn(Outcome.UNKNOWN, Outcome.NOT_DONE);
+    });
     return outcome.get();
   }
 

@@ -20,10 +20,9 @@ class ContractOnConsulApiTest extends BackendContract {
 
   @Override
   protected BackendFixture newFixture() {
-    return new ConsulFixture(
-        url -> {
-          URI agent = URI.create(url);
-          return ConsulApi.builder(new ConsulRawClient(agent.getHost(), agent.getPort(), HTTP));
-        });
+    return new ConsulFixture(url -> {
+      URI agent = URI.create(url);
+      return ConsulApi.builder(new ConsulRawClient(agent.getHost(), agent.getPort(), HTTP));
+    });
   }
 }

@@ -83,10 +83,9 @@ class CrowdedAgentTest extends ConsulTest {
       assertThat(answer(next).token().isNewerThan(held.get(i).token())).isTrue();
     }
     assertThat(events.all())
-        .noneMatch(
-            event ->
-                event instanceof CoordinationEvent.SessionLost
-                    || event instanceof CoordinationEvent.Lost);
+        .noneMatch(event ->
+            event instanceof CoordinationEvent.SessionLost
+                || event instanceof CoordinationEvent.Lost);
   }
 
   @Test
@@ -102,21 +101,20 @@ class CrowdedAgentTest extends ConsulTest {
     List<CompletableFuture<Answer>> shared = new CopyOnWriteArrayList<>();
     FakeAgent agent =
         closeLater(
-            FakeAgent.start(
-                asked -> {
-                  if (asked.opensSession()) {
-                    return Answer.created().now();
-                  }
-                  if (asked.uri().startsWith(Keys.url("tenure/full"))) {
-                    return new Answer(429, "too many connections", Map.of()).now();
-                  }
-                  if (!asked.uri().contains("index=")) {
-                    return unchanged.now();
-                  }
-                  CompletableFuture<Answer> answer = new CompletableFuture<>();
-                  (asked.uri().startsWith(Keys.url(key(entry))) ? alone : shared).add(answer);
-                  return answer;
-                }));
+            FakeAgent.start(asked -> {
+              if (asked.opensSession()) {
+                return Answer.created().now();
+              }
+              if (asked.uri().startsWith(Keys.url("tenure/full"))) {
+                return new Answer(429, "too many connections", Map.of()).now();
+              }
+              if (!asked.uri().contains("index=")) {
+                return unchanged.now();
+              }
+              CompletableFuture<Answer> answer = new CompletableFuture<>();
+              (asked.uri().startsWith(Keys.url(key(entry))) ? alone : shared).add(answer);
+              return answer;
+            }));
     StoreConnection backend = started(ConsulBackend.builder(agent.url()), Duration.ofSeconds(60));
     StoreSession session = answer(backend.openSession());
     for (int i = 0; i < ConnectionBudget.MAX_DEDICATED_QUERIES; i++) {

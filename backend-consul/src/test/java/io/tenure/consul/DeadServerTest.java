@@ -37,9 +37,8 @@ class DeadServerTest extends ConsulTest {
     Lease second = other.lock("x").tryAcquire(LONG_TTL.multipliedBy(4)).orElseThrow();
     assertThat(first.remaining()).isZero();
     assertThat(second.token().isNewerThan(first.token())).isTrue();
-    eventually(
-        () ->
-            assertThat(operator.get("/v1/catalog/nodes")).doesNotContain('"' + dies.name() + '"'));
+    eventually(() ->
+        assertThat(operator.get("/v1/catalog/nodes")).doesNotContain('"' + dies.name() + '"'));
   }
 
   private CoordinationClient client(StoreServer server) {

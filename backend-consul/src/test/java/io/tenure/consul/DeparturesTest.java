@@ -231,10 +231,9 @@ class DeparturesTest extends ConsulTest {
     answer(session.close());
     backend.close();
 
-    eventually(
-        () ->
-            assertThat(Thread.getAllStackTraces().keySet())
-                .noneMatch(thread -> thread.getName().startsWith("tenure-consul-")));
+    eventually(() ->
+        assertThat(Thread.getAllStackTraces().keySet())
+            .noneMatch(thread -> thread.getName().startsWith("tenure-consul-")));
     eventually(() -> assertThat(heldBack()).isZero());
     assertThat(Eventually.failure(backend.openSession())).hasMessageContaining("closed");
     assertThat(operator().keys("tenure/" + namespace)).isEmpty();

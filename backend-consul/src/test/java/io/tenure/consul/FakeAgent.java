@@ -19,12 +19,11 @@ import java.util.concurrent.Executors;
 final class FakeAgent implements AutoCloseable {
   private final HttpServer server;
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(
-          task -> {
-            Thread thread = new Thread(task, "fake-agent");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newCachedThreadPool(task -> {
+        Thread thread = new Thread(task, "fake-agent");
+        thread.setDaemon(true);
+        return thread;
+      });
   private final List<Asked> asked = new CopyOnWriteArrayList<>();
   private final Behaviour behaviour;
 

@@ -130,11 +130,10 @@ class FakeAgentTest extends ConsulTest {
   @Test
   void renewalsDoNotWaitForAnythingElse() throws Exception {
     FakeAgent agent =
-        fake(
-            asked ->
-                asked.opensSession()
-                    ? Answer.created().now()
-                    : asked.renewsSession() ? Answer.renewed().now() : new CompletableFuture<>());
+        fake(asked ->
+            asked.opensSession()
+                ? Answer.created().now()
+                : asked.renewsSession() ? Answer.renewed().now() : new CompletableFuture<>());
     // No request times out during this test.
     StoreConnection backend =
         closeLater(ConsulBackend.connect(agent.url()).open(spec(TTL, Duration.ofMinutes(1))));
@@ -153,22 +152,21 @@ class FakeAgentTest extends ConsulTest {
     AtomicInteger connections = new AtomicInteger();
     ServerSocket listener = closeLater(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()));
     Thread flood =
-        new Thread(
-            () -> {
-              while (!listener.isClosed()) {
-                try (Socket socket = listener.accept()) {
-                  byte[] request = new byte[4096];
-                  int length = Math.max(0, socket.getInputStream().read(request));
-                  // The connections that examine the server carry no request of HTTP/1.1.
-                  if (new String(request, 0, length, StandardCharsets.ISO_8859_1)
-                      .contains("HTTP/1.1")) {
-                    connections.incrementAndGet();
-                  }
-                } catch (IOException e) {
-                  return;
-                }
+        new Thread(() -> {
+          while (!listener.isClosed()) {
+            try (Socket socket = listener.accept()) {
+              byte[] request = new byte[4096];
+              int length = Math.max(0, socket.getInputStream().read(request));
+              // The connections that examine the server carry no request of HTTP/1.1.
+              if (new String(request, 0, length, StandardCharsets.ISO_8859_1)
+                  .contains("HTTP/1.1")) {
+                connections.incrementAndGet();
               }
-            });
+            } catch (IOException e) {
+              return;
+            }
+          }
+        });
     flood.setDaemon(true);
     flood.start();
     StoreConnection backend = backend("http://127.0.0.1:" + listener.getLocalPort());
@@ -215,23 +213,22 @@ class FakeAgentTest extends ConsulTest {
         "[{\"Key\": \"%s\", \"Session\": \"s\", \"CreateIndex\": 7, \"ModifyIndex\": 7}]"
             .formatted(key(someEntry()));
     FakeAgent agent =
-        fake(
-            asked -> {
-              if (asked.opensSession()) {
-                return Answer.created().now();
-              }
-              if (!asked.uri().contains("index=")) {
-                return Answer.missing(1).now();
-              }
-              return switch (queries.incrementAndGet()) {
-                case 1 -> Answer.found(100, pair).now();
-                case 2 -> Answer.found(50, pair).now();
-                case 3 -> Answer.found(50, pair).now();
-                case 4 -> Answer.found(0, pair).now();
-                case 5 -> Answer.found(60, pair).now();
-                default -> last;
-              };
-            });
+        fake(asked -> {
+          if (asked.opensSession()) {
+            return Answer.created().now();
+          }
+          if (!asked.uri().contains("index=")) {
+            return Answer.missing(1).now();
+          }
+          return switch (queries.incrementAndGet()) {
+            case 1 -> Answer.found(100, pair).now();
+            case 2 -> Answer.found(50, pair).now();
+            case 3 -> Answer.found(50, pair).now();
+            case 4 -> Answer.found(0, pair).now();
+            case 5 -> Answer.found(60, pair).now();
+            default -> last;
+          };
+        });
     StoreSession session = answer(backend(agent.url()).openSession());
     WatchedEntry wait = WatchedEntry.of(session, someEntry(), 70);
     eventually(() -> assertThat(queries).hasValue(6));
@@ -249,16 +246,15 @@ class FakeAgentTest extends ConsulTest {
     AtomicBoolean mixedUp = new AtomicBoolean(true);
     AtomicInteger answers = new AtomicInteger();
     FakeAgent agent =
-        fake(
-            asked -> {
-              if (asked.opensSession()) {
-                return Answer.created().now();
-              }
-              answers.incrementAndGet();
-              return mixedUp.get()
-                  ? Answer.found(80, "[{\"Key\": \"tenure/q/other\"}]").now()
-                  : Answer.missing(81).now();
-            });
+        fake(asked -> {
+          if (asked.opensSession()) {
+            return Answer.created().now();
+          }
+          answers.incrementAndGet();
+          return mixedUp.get()
+              ? Answer.found(80, "[{\"Key\": \"tenure/q/other\"}]").now()
+              : Answer.missing(81).now();
+        });
     WatchedEntry wait = WatchedEntry.of(answer(backend(agent.url()).openSession()), someEntry(), 7);
     eventually(() -> assertThat(answers).hasValueGreaterThanOrEqualTo(4));
     assertThat(hasDeparted(wait)).isFalse();
@@ -276,21 +272,20 @@ class FakeAgentTest extends ConsulTest {
     String mine = path + "w." + spec.id();
     String ahead = path + "w." + entry("").id();
     FakeAgent agent =
-        fake(
-            asked ->
-                (asked.opensSession()
-                        ? Answer.created()
-                        : asked.uri().startsWith("/v1/txn")
-                            ? Answer.ok(
-                                "{\"Results\": ["
-                                    + pair(ahead, 8, "null")
-                                    + pair(mine, 9, "\"bWluZQ==\"")
-                                    + pair(mine, 9, "null")
-                                    + pair("tenure/.witness/" + FakeAgent.SESSION, 9, "null")
-                                        .replace("},", "}")
-                                    + "]}")
-                            : Answer.missing(9))
-                    .now());
+        fake(asked ->
+            (asked.opensSession()
+                    ? Answer.created()
+                    : asked.uri().startsWith("/v1/txn")
+                        ? Answer.ok(
+                            "{\"Results\": ["
+                                + pair(ahead, 8, "null")
+                                + pair(mine, 9, "\"bWluZQ==\"")
+                                + pair(mine, 9, "null")
+                                + pair("tenure/.witness/" + FakeAgent.SESSION, 9, "null")
+                                    .replace("},", "}")
+                                + "]}")
+                        : Answer.missing(9))
+                .now());
     Enqueued enqueued = answer(answer(backend(agent.url()).openSession()).enqueue(plain, spec));
 
     assertThat(key(enqueued.self())).isEqualTo(mine);
@@ -439,10 +434,9 @@ class FakeAgentTest extends ConsulTest {
     StoreConnection backend =
         backend(
             ConsulBackend.builder(agent.url())
-                .token(
-                    () -> {
-                      throw new IllegalStateException("no token today");
-                    }));
+                .token(() -> {
+                  throw new IllegalStateException("no token today");
+                }));
     assertThat(outcome(writeSomething(backend))).isEqualTo(Outcome.NOT_DONE);
     assertThat(failure(backend.get("k"))).hasRootCauseMessage("no token today");
     assertThat(agent.asked()).isEmpty();
@@ -469,9 +463,8 @@ class FakeAgentTest extends ConsulTest {
 
     assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(4));
     assertThat(outcome(write)).isEqualTo(Outcome.UNKNOWN);
-    eventually(
-        () ->
-            assertThat(Thread.getAllStackTraces().keySet())
-                .noneMatch(thread -> thread.getName().startsWith("tenure-consul-")));
+    eventually(() ->
+        assertThat(Thread.getAllStackTraces().keySet())
+            .noneMatch(thread -> thread.getName().startsWith("tenure-consul-")));
   }
 }

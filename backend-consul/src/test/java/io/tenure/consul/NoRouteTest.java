@@ -63,18 +63,17 @@ class NoRouteTest extends ConsulTest {
             .method(asked.method(), BodyPublishers.ofString(asked.body()))
             .build();
     return HTTP.sendAsync(request, BodyHandlers.ofString())
-        .thenApply(
-            reply ->
-                losesAnswers
-                    ? NO_ROUTE
-                    : new Answer(
-                        reply.statusCode(),
-                        reply.body(),
-                        reply
-                            .headers()
-                            .firstValue("X-Consul-Index")
-                            .map(index -> Map.of("X-Consul-Index", index))
-                            .orElse(Map.of())));
+        .thenApply(reply ->
+            losesAnswers
+                ? NO_ROUTE
+                : new Answer(
+                    reply.statusCode(),
+                    reply.body(),
+                    reply
+                        .headers()
+                        .firstValue("X-Consul-Index")
+                        .map(index -> Map.of("X-Consul-Index", index))
+                        .orElse(Map.of())));
   }
 
   private ConsulBackend.Builder throughProxy(boolean isLent) {

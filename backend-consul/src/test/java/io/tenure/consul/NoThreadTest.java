@@ -71,17 +71,15 @@ class NoThreadTest extends ConsulTest {
   void aLookAtTheStoresAgeIsNotTheLastOne() throws Exception {
     FakeAgent agent =
         closeLater(
-            FakeAgent.start(
-                asked ->
-                    (asked.opensSession()
-                            ? Answer.created()
-                            : asked.renewsSession() ? Answer.renewed() : Answer.missing(100))
-                        .now()));
+            FakeAgent.start(asked ->
+                (asked.opensSession()
+                        ? Answer.created()
+                        : asked.renewsSession() ? Answer.renewed() : Answer.missing(100))
+                    .now()));
     StoreSession session = answer(connect(ConsulBackend.builder(agent.url())).openSession());
     eventually(() -> assertThat(agent.asked()).anyMatch(Asked::looks));
-    eventually(
-        () ->
-            assertThat(threads).noneMatch(it -> it.getName().contains("request") && it.isAlive()));
+    eventually(() ->
+        assertThat(threads).noneMatch(it -> it.getName().contains("request") && it.isAlive()));
     assertThat(answer(withoutThreads(session::heartbeat))).isEqualTo(TTL);
 
     long looks = agent.asked().stream().filter(Asked::looks).count();

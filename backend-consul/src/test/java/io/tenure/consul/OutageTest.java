@@ -107,11 +107,10 @@ class OutageTest extends ConsulTest {
     server.pause();
     List<CompletableFuture<?>> writes =
         IntStream.range(0, 50)
-            .<CompletableFuture<?>>mapToObj(
-                i ->
-                    backend
-                        .write(List.of(put(namespace + "/k" + i, Expected.absent(), "v")))
-                        .toCompletableFuture())
+            .<CompletableFuture<?>>mapToObj(i ->
+                backend
+                    .write(List.of(put(namespace + "/k" + i, Expected.absent(), "v")))
+                    .toCompletableFuture())
             .toList();
 
     for (int i = 0; i < 2; i++) {

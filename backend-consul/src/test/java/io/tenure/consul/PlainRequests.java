@@ -66,7 +66,8 @@ final class PlainRequests {
    */
   static String operation(String verb, String key, String more) {
     return """
-        {"KV": {"Verb": "%s", "Key": "%s"%s}}"""
+    {"KV": {"Verb": "%s", "Key": "%s"%s}}\
+    """
         .formatted(verb, key, more);
   }
 

@@ -52,9 +52,8 @@ class QueueWatchTest extends ConsulTest {
     Enqueued second = enqueue(session, "b");
     awaitLast(first, second);
     answer(session.update(second.self(), bytes("c")));
-    eventually(
-        () ->
-            assertThat(last().orElseThrow().get(1).payload().orElseThrow()).isEqualTo(bytes("c")));
+    eventually(() ->
+        assertThat(last().orElseThrow().get(1).payload().orElseThrow()).isEqualTo(bytes("c")));
     answer(session.remove(first.self()));
     awaitLast(second);
     assertThat(end).isNotDone();
@@ -103,10 +102,8 @@ class QueueWatchTest extends ConsulTest {
       closeLater(backend.watch(name, Detail.PAYLOADS, mine::add, end::complete));
     }
     eventually(() -> assertThat(seen).allMatch(mine -> mine.size() == 1));
-    eventually(
-        () ->
-            assertThat(operator().heldBack())
-                .isEqualTo(ConnectionBudget.MAX_DEDICATED_QUERIES + 1));
+    eventually(() ->
+        assertThat(operator().heldBack()).isEqualTo(ConnectionBudget.MAX_DEDICATED_QUERIES + 1));
     for (int i = 0; i < count; i++) {
       QueueName name = new QueueName(namespace + "/election/" + i);
       Enqueued mine = answer(session.enqueue(name, entry("a")));
@@ -114,10 +111,9 @@ class QueueWatchTest extends ConsulTest {
       eventually(
           () -> assertThat(ids(views.getLast().entries())).containsExactly(mine.self().id()));
       answer(session.update(mine.self(), bytes("b")));
-      eventually(
-          () ->
-              assertThat(views.getLast().entries().get(0).payload().orElseThrow())
-                  .isEqualTo(bytes("b")));
+      eventually(() ->
+          assertThat(views.getLast().entries().get(0).payload().orElseThrow())
+              .isEqualTo(bytes("b")));
     }
     assertThat(seen).allMatch(mine -> mine.size() == 3);
     assertThat(end).isNotDone();

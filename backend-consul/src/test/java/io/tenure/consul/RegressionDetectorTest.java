@@ -216,11 +216,10 @@ class RegressionDetectorTest extends ConsulTest {
     assertThat(answer(session.heartbeat())).isEqualTo(TTL);
     look = Answer.found(7, "[{\"Key\": \"tenure/.nowhere\", \"ModifyIndex\": 7}]");
     long before = looks();
-    eventually(
-        () -> {
-          assertThat(answer(session.heartbeat())).isEqualTo(TTL);
-          assertThat(looks()).isGreaterThan(before + 1);
-        });
+    eventually(() -> {
+      assertThat(answer(session.heartbeat())).isEqualTo(TTL);
+      assertThat(looks()).isGreaterThan(before + 1);
+    });
     assertThat(answer(session.heartbeat())).isEqualTo(TTL);
   }
 }

@@ -212,10 +212,9 @@ class SecurityTest extends ConsulTest {
     root.addHandler(everything);
     loggers.forEach(logger -> logger.setLevel(Level.ALL));
     try (FakeAgent agent =
-        FakeAgent.start(
-            asked ->
-                CompletableFuture.completedFuture(
-                    asked.opensSession() ? Answer.created() : Answer.missing(5)))) {
+        FakeAgent.start(asked ->
+            CompletableFuture.completedFuture(
+                asked.opensSession() ? Answer.created() : Answer.missing(5)))) {
       StoreConnection backend = started(ConsulBackend.builder(agent.url()).token(secret), TTL);
       List<Throwable> failures = new ArrayList<>();
       answer(backend.get("k"));

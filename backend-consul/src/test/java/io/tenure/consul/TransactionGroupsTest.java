@@ -112,10 +112,9 @@ class TransactionGroupsTest extends ConsulTest {
   }
 
   private static CompletionStage<Optional<Outcome>> failure(CompletionStage<?> request) {
-    return request.handle(
-        (done, error) ->
-            Optional.ofNullable(error)
-                .map(it -> (StoreException) (it.getCause() == null ? it : it.getCause()))
-                .map(StoreException::outcome));
+    return request.handle((done, error) ->
+        Optional.ofNullable(error)
+            .map(it -> (StoreException) (it.getCause() == null ? it : it.getCause()))
+            .map(StoreException::outcome));
   }
 }

@@ -102,11 +102,10 @@ final class Cells {
     writes.forEach(write -> add(txn, write, leaseId));
     return requests
         .txn("write " + writes.get(0).key(), txn.build())
-        .thenApply(
-            answer ->
-                answer.getSucceeded()
-                    ? applied(writes, answer.getHeader().getRevision())
-                    : notApplied(condition, writes, answer));
+        .thenApply(answer ->
+            answer.getSucceeded()
+                ? applied(writes, answer.getHeader().getRevision())
+                : notApplied(condition, writes, answer));
   }
 
   private static boolean bindsCell(List<Mutation> writes) {
@@ -139,11 +138,10 @@ final class Cells {
     txn.addSuccess(
         write
             .next()
-            .map(
-                next ->
-                    creates
-                        ? Protocol.put(key, next, write.ephemeral() ? leaseId : NO_LEASE)
-                        : Protocol.overwrite(key, next))
+            .map(next ->
+                creates
+                    ? Protocol.put(key, next, write.ephemeral() ? leaseId : NO_LEASE)
+                    : Protocol.overwrite(key, next))
             .orElseGet(() -> Protocol.delete(key)));
     txn.addFailure(Protocol.get(key));
   }
@@ -151,9 +149,8 @@ final class Cells {
   private static WriteOutcome applied(List<Mutation> writes, long revision) {
     return new WriteOutcome.Applied(
         writes.stream()
-            .map(
-                write ->
-                    write.next().isPresent() ? OptionalLong.of(revision) : OptionalLong.empty())
+            .map(write ->
+                write.next().isPresent() ? OptionalLong.of(revision) : OptionalLong.empty())
             .toList());
   }
 

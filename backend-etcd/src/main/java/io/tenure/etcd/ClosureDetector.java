@@ -46,12 +46,11 @@ final class ClosureDetector {
   void open() {
     connection
         .channel()
-        .thenAccept(
-            channel -> {
-              if (!session.isCancelled() && open.compareAndSet(false, true)) {
-                session.run(() -> open(channel));
-              }
-            });
+        .thenAccept(channel -> {
+          if (!session.isCancelled() && open.compareAndSet(false, true)) {
+            session.run(() -> open(channel));
+          }
+        });
   }
 
   private void open(GrpcChannel channel) {

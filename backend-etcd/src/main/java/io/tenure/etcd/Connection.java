@@ -186,12 +186,11 @@ final class Connection implements AutoCloseable {
   private void probe(ServerSearch during, int step) {
     channel()
         .thenCompose(present -> present.isServed(root, timeout))
-        .thenAccept(
-            isServed -> {
-              if (isServed) {
-                during.answered();
-              }
-            });
+        .thenAccept(isServed -> {
+          if (isServed) {
+            during.answered();
+          }
+        });
     int nextNumber = number() + step;
     Transport next = source.orElseThrow().client(nextNumber);
     if (!keep(next)) {

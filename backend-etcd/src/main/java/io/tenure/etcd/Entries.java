@@ -88,24 +88,21 @@ final class Entries {
     String what = "enqueue " + specs;
     long leaseId = leases.current();
     return enqueue(what, specs, leaseId, txn -> requests.txn(what, txn))
-        .thenCompose(
-            answer -> {
-              List<KeyValue> found = new ArrayList<>();
-              for (int i = 0; !answer.getSucceeded() && i < specs.size(); i++) {
-                Protocol.found(answer.getResponses(2 * i)).ifPresent(found::add);
-              }
-              boolean isPart = !found.isEmpty() && found.size() < specs.size();
-              if (isPart && found.stream().allMatch(kv -> leases.isOwn(kv.getLease()))) {
-                return removeAll(found)
-                    .thenApply(
-                        removed -> {
-                          throw new StoreException(
-                              Outcome.NOT_DONE,
-                              "only some of " + specs + " existed, so all were deleted");
-                        });
-              }
-              return enqueued(specs, leaseId, answer);
-            });
+        .thenCompose(answer -> {
+          List<KeyValue> found = new ArrayList<>();
+          for (int i = 0; !answer.getSucceeded() && i < specs.size(); i++) {
+            Protocol.found(answer.getResponses(2 * i)).ifPresent(found::add);
+          }
+          boolean isPart = !found.isEmpty() && found.size() < specs.size();
+          if (isPart && found.stream().allMatch(kv -> leases.isOwn(kv.getLease()))) {
+            return removeAll(found)
+                .thenApply(removed -> {
+                  throw new StoreException(
+                      Outcome.NOT_DONE, "only some of " + specs + " existed, so all were deleted");
+                });
+          }
+          return enqueued(specs, leaseId, answer);
+        });
   }
 
   /**
@@ -129,20 +126,19 @@ final class Entries {
     return (queues.size() == 1 ? groups.send(what, queues.get(0), txn) : requests.txn(what, txn))
         .exceptionallyCompose(error -> readIfNoSpace(what, txn, specs, error))
         .thenCompose(answer -> withOwners(what, specs.keySet(), answer))
-        .thenCompose(
-            answer -> {
-              if (answer.getSucceeded()) {
-                return enqueued(specs, leaseId, answer);
-              }
-              List<Entry> present = new ArrayList<>();
-              for (int i = 0; i < queues.size(); i++) {
-                List<KeyValue> all = answer.getResponses(2 * i + 1).getResponseRange().getKvsList();
-                Queues.entries(keys, queues.get(i), all, Detail.NAMES).forEach(present::add);
-              }
-              return SingleAttempts.isTaken(specs, grants, present)
-                  ? CompletableFuture.completedFuture(List.of())
-                  : enqueue.get();
-            });
+        .thenCompose(answer -> {
+          if (answer.getSucceeded()) {
+            return enqueued(specs, leaseId, answer);
+          }
+          List<Entry> present = new ArrayList<>();
+          for (int i = 0; i < queues.size(); i++) {
+            List<KeyValue> all = answer.getResponses(2 * i + 1).getResponseRange().getKvsList();
+            Queues.entries(keys, queues.get(i), all, Detail.NAMES).forEach(present::add);
+          }
+          return SingleAttempts.isTaken(specs, grants, present)
+              ? CompletableFuture.completedFuture(List.of())
+              : enqueue.get();
+        });
   }
 
   /**
@@ -165,11 +161,10 @@ final class Entries {
     // to be read. That is rare, so the first request leaves those reads out. If its conditions do
     // fail, the transaction is sent again with the reads in its failure branch.
     return send.apply(creation)
-        .thenCompose(
-            answer ->
-                answer.getSucceeded()
-                    ? CompletableFuture.completedFuture(answer)
-                    : send.apply(creation.toBuilder().addAllFailure(reads(specs)).build()))
+        .thenCompose(answer ->
+            answer.getSucceeded()
+                ? CompletableFuture.completedFuture(answer)
+                : send.apply(creation.toBuilder().addAllFailure(reads(specs)).build()))
         .exceptionallyCompose(error -> readIfNoSpace(what, creation, specs, error))
         .thenCompose(answer -> withOwners(what, specs.keySet(), answer));
   }
@@ -183,26 +178,24 @@ final class Entries {
       String what, Set<QueueName> queues, TxnResponse answer) {
     return owners
         .of(queues, answer)
-        .exceptionally(
-            error -> {
-              throw new StoreException(
-                  Outcome.UNKNOWN,
-                  "cannot " + what + ": the owners of the entries ahead are not known",
-                  error);
-            });
+        .exceptionally(error -> {
+          throw new StoreException(
+              Outcome.UNKNOWN,
+              "cannot " + what + ": the owners of the entries ahead are not known",
+              error);
+        });
   }
 
   private TxnRequest creation(Map<QueueName, EntrySpec> specs, long leaseId) {
     TxnRequest.Builder creation = TxnRequest.newBuilder();
-    specs.forEach(
-        (queue, spec) -> {
-          ByteString key = keys.entry(queue, spec.kind(), spec.id());
-          creation
-              .addCompare(Protocol.isAbsent(key))
-              .addCompare(Protocol.isAbsent(keys.withdrawn(queue, spec.id())))
-              .addSuccess(Protocol.put(key, spec.payload(), leaseId))
-              .addSuccess(readQueue(queue));
-        });
+    specs.forEach((queue, spec) -> {
+      ByteString key = keys.entry(queue, spec.kind(), spec.id());
+      creation
+          .addCompare(Protocol.isAbsent(key))
+          .addCompare(Protocol.isAbsent(keys.withdrawn(queue, spec.id())))
+          .addSuccess(Protocol.put(key, spec.payload(), leaseId))
+          .addSuccess(readQueue(queue));
+    });
     return creation.build();
   }
 
@@ -212,11 +205,10 @@ final class Entries {
    */
   private List<RequestOp> reads(Map<QueueName, EntrySpec> specs) {
     List<RequestOp> reads = new ArrayList<>();
-    specs.forEach(
-        (queue, spec) -> {
-          reads.add(Protocol.get(keys.entry(queue, spec.kind(), spec.id())));
-          reads.add(readQueue(queue));
-        });
+    specs.forEach((queue, spec) -> {
+      reads.add(Protocol.get(keys.entry(queue, spec.kind(), spec.id())));
+      reads.add(readQueue(queue));
+    });
     return reads;
   }
 
@@ -243,17 +235,16 @@ final class Entries {
             .build();
     return requests
         .txn(what, read)
-        .handle(
-            (answer, unanswered) -> {
-              if (unanswered != null) {
-                throw failure;
-              }
-              if (answer.getSucceeded()) {
-                throw new StoreException(
-                    Outcome.NOT_DONE, "cannot " + what + ": etcd has no space left", failure);
-              }
-              return answer;
-            });
+        .handle((answer, unanswered) -> {
+          if (unanswered != null) {
+            throw failure;
+          }
+          if (answer.getSucceeded()) {
+            throw new StoreException(
+                Outcome.NOT_DONE, "cannot " + what + ": etcd has no space left", failure);
+          }
+          return answer;
+        });
   }
 
   /**
@@ -266,19 +257,18 @@ final class Entries {
       Map<QueueName, EntrySpec> specs, long leaseId, TxnResponse answer) {
     List<Enqueued> all = new ArrayList<>();
     List<MovableKey> written = new ArrayList<>();
-    specs.forEach(
-        (queue, spec) -> {
-          int index = 2 * all.size();
-          MovableKey key =
-              answer.getSucceeded()
-                  ? new MovableKey(
-                      keys.entry(queue, spec.kind(), spec.id()),
-                      answer.getHeader().getRevision(),
-                      leaseId)
-                  : movable(ownEntry(spec, Protocol.found(answer.getResponses(index))));
-          written.add(key);
-          all.add(enqueued(queue, spec, key.createRevision(), answer, index));
-        });
+    specs.forEach((queue, spec) -> {
+      int index = 2 * all.size();
+      MovableKey key =
+          answer.getSucceeded()
+              ? new MovableKey(
+                  keys.entry(queue, spec.kind(), spec.id()),
+                  answer.getHeader().getRevision(),
+                  leaseId)
+              : movable(ownEntry(spec, Protocol.found(answer.getResponses(index))));
+      written.add(key);
+      all.add(enqueued(queue, spec, key.createRevision(), answer, index));
+    });
     return move.include(written).thenApply(included -> all);
   }
 
@@ -305,10 +295,9 @@ final class Entries {
 
   private KeyValue ownEntry(EntrySpec spec, Optional<KeyValue> found) {
     KeyValue entry =
-        found.orElseThrow(
-            () ->
-                new StoreException(
-                    Outcome.REFUSED, "entry " + spec + " was withdrawn and is not created again"));
+        found.orElseThrow(() ->
+            new StoreException(
+                Outcome.REFUSED, "entry " + spec + " was withdrawn and is not created again"));
     if (!leases.isOwn(entry.getLease())) {
       throw new StoreException(Outcome.REFUSED, "entry " + spec + " belongs to another session");
     }
@@ -359,19 +348,17 @@ final class Entries {
             .build();
     return requests
         .txn(what, withdrawal)
-        .exceptionallyCompose(
-            error ->
-                removeIfNoSpace(
-                    what,
-                    error,
-                    () ->
-                        requests
-                            .range(what, everyone)
-                            .thenCompose(found -> remove(what, queue, entryId, found))))
-        .thenCompose(
-            answer ->
-                move.include(List.of(movable(Protocol.found(answer.getResponses(2)).orElseThrow())))
-                    .thenApply(included -> answer.getResponses(1).getResponseRange()))
+        .exceptionallyCompose(error ->
+            removeIfNoSpace(
+                what,
+                error,
+                () ->
+                    requests
+                        .range(what, everyone)
+                        .thenCompose(found -> remove(what, queue, entryId, found))))
+        .thenCompose(answer ->
+            move.include(List.of(movable(Protocol.found(answer.getResponses(2)).orElseThrow())))
+                .thenApply(included -> answer.getResponses(1).getResponseRange()))
         .thenCompose(found -> remove(what, queue, entryId, found));
   }
 
@@ -380,13 +367,12 @@ final class Entries {
       String what, QueueName queue, String entryId, RangeResponse found) {
     return owners
         .of(queue, found)
-        .thenCompose(
-            owned ->
-                owned.getKvsList().stream()
-                    .filter(kv -> leases.isOwn(kv.getLease()) && isEntry(queue, kv, entryId))
-                    .findFirst()
-                    .map(kv -> remove(what, kv))
-                    .orElse(CompletableFuture.completedFuture(false)));
+        .thenCompose(owned ->
+            owned.getKvsList().stream()
+                .filter(kv -> leases.isOwn(kv.getLease()) && isEntry(queue, kv, entryId))
+                .findFirst()
+                .map(kv -> remove(what, kv))
+                .orElse(CompletableFuture.completedFuture(false)));
   }
 
   /**
@@ -401,10 +387,9 @@ final class Entries {
     return ErrorMapper.isNoSpace(failure)
         ? removal
             .get()
-            .handle(
-                (removed, unremoved) -> {
-                  throw failure;
-                })
+            .handle((removed, unremoved) -> {
+              throw failure;
+            })
         : CompletableFuture.failedFuture(failure);
   }
 
@@ -421,12 +406,11 @@ final class Entries {
             .build();
     return requests
         .txn("update " + own, txn)
-        .thenApply(
-            answer -> {
-              if (!answer.getSucceeded()) {
-                throw new StoreException(Outcome.NOT_DONE, "entry " + own + " is gone");
-              }
-              return null;
-            });
+        .thenApply(answer -> {
+          if (!answer.getSucceeded()) {
+            throw new StoreException(Outcome.NOT_DONE, "entry " + own + " is gone");
+          }
+          return null;
+        });
   }
 }

@@ -37,13 +37,12 @@ final class Heartbeats {
     Snapshot renewed = leases.snapshot();
     return proof
         .of(renewed)
-        .thenCompose(
-            result -> {
-              if (!renewed.isProtectedIn(result.term())) {
-                return move.toTerm(result.term()).thenCompose(moved -> send());
-              }
-              move.dropEmptyLeases();
-              return completedFuture(result.validity());
-            });
+        .thenCompose(result -> {
+          if (!renewed.isProtectedIn(result.term())) {
+            return move.toTerm(result.term()).thenCompose(moved -> send());
+          }
+          move.dropEmptyLeases();
+          return completedFuture(result.validity());
+        });
   }
 }

@@ -131,11 +131,10 @@ final class MemberResolver extends NameResolver {
   public void refresh() {
     for (Member member : members) {
       if (pendingLookups.add(member)) {
-        lookupExecutor.execute(
-            () -> {
-              lookUp(member.host());
-              args.getSynchronizationContext().execute(() -> answered(member));
-            });
+        lookupExecutor.execute(() -> {
+          lookUp(member.host());
+          args.getSynchronizationContext().execute(() -> answered(member));
+        });
       }
     }
   }

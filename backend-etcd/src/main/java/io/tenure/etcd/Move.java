@@ -76,11 +76,10 @@ final class Move {
             start
                 .thenCompose(begun -> replaceLease(term))
                 .thenCompose(replaced -> attachAll(leases.keysToMove(), leases.current()))
-                .<@Nullable Void>thenApply(
-                    attached -> {
-                      leases.allMoved();
-                      return null;
-                    });
+                .<@Nullable Void>thenApply(attached -> {
+                  leases.allMoved();
+                  return null;
+                });
       }
       move = running;
     }
@@ -107,15 +106,14 @@ final class Move {
     return requests
         .grant(what, grant)
         .thenCompose(granted -> requests.txn(what, replacement))
-        .<@Nullable Void>thenApply(
-            replaced -> {
-              leases.replaceCurrent(newId, term);
-              log.info(
-                  "etcd has elected a leader, so the session moves from etcd lease {} to {}",
-                  Long.toHexString(oldId),
-                  Long.toHexString(newId));
-              return null;
-            })
+        .<@Nullable Void>thenApply(replaced -> {
+          leases.replaceCurrent(newId, term);
+          log.info(
+              "etcd has elected a leader, so the session moves from etcd lease {} to {}",
+              Long.toHexString(oldId),
+              Long.toHexString(newId));
+          return null;
+        })
         .whenComplete((done, error) -> leases.abandonGrant());
   }
 
@@ -126,18 +124,17 @@ final class Move {
     }
     List<MovableKey> part = all.subList(0, fitting(all));
     return attach(part, leaseId)
-        .thenCompose(
-            existed -> {
-              for (int i = 0; i < part.size(); i++) {
-                MovableKey key = part.get(i);
-                if (existed.get(i)) {
-                  leases.moved(key, leaseId);
-                } else {
-                  leases.remove(key.key(), key.createRevision());
-                }
-              }
-              return attachAll(all.subList(part.size(), all.size()), leaseId);
-            });
+        .thenCompose(existed -> {
+          for (int i = 0; i < part.size(); i++) {
+            MovableKey key = part.get(i);
+            if (existed.get(i)) {
+              leases.moved(key, leaseId);
+            } else {
+              leases.remove(key.key(), key.createRevision());
+            }
+          }
+          return attachAll(all.subList(part.size(), all.size()), leaseId);
+        });
   }
 
   private static int fitting(List<MovableKey> all) {
@@ -190,14 +187,13 @@ final class Move {
     }
     long leaseId = leases.current();
     return attach(written, leaseId)
-        .handle(
-            (existed, error) -> {
-              if (error != null || existed.contains(false)) {
-                throw new StoreException(
-                    Outcome.UNKNOWN, "etcd has elected a leader during the request", error);
-              }
-              return written.stream().map(key -> key.on(leaseId)).toList();
-            })
+        .handle((existed, error) -> {
+          if (error != null || existed.contains(false)) {
+            throw new StoreException(
+                Outcome.UNKNOWN, "etcd has elected a leader during the request", error);
+          }
+          return written.stream().map(key -> key.on(leaseId)).toList();
+        })
         .thenCompose(this::include);
   }
 
@@ -206,12 +202,11 @@ final class Move {
     for (long leaseId : leases.formerWithCells()) {
       requests
           .keysOf("look for bound cells", leaseId)
-          .thenAccept(
-              found -> {
-                if (showsNoCell(leaseId, found)) {
-                  leases.cellsAreGone(leaseId);
-                }
-              });
+          .thenAccept(found -> {
+            if (showsNoCell(leaseId, found)) {
+              leases.cellsAreGone(leaseId);
+            }
+          });
     }
   }
 

@@ -78,11 +78,10 @@ final class OwnClient {
     return ServerUrls.parse(requireNonNull(endpoint, "endpoint"))
         .filter(
             url -> url.getPort() > 0 && url.getPath().matches("/?") && url.getFragment() == null)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "an endpoint must be http://host:port or https://host:port; set a user and"
-                        + " a password with user(…)"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "an endpoint must be http://host:port or https://host:port; set a user and"
+                    + " a password with user(…)"));
   }
 
   void namespace(String prefix) {

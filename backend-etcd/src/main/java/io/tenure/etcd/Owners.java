@@ -87,16 +87,15 @@ final class Owners {
     List<ByteString> wanted = names.stream().map(KeyValue::getKey).toList();
     return requests
         .getAll("read the owners in " + queue, wanted)
-        .thenApply(
-            answers -> {
-              List<KeyValue> found = new ArrayList<>();
-              for (int i = 0; i < names.size(); i++) {
-                long created = names.get(i).getCreateRevision();
-                answers.get(i).getKvsList().stream()
-                    .filter(kv -> kv.getCreateRevision() == created)
-                    .forEach(found::add);
-              }
-              return found;
-            });
+        .thenApply(answers -> {
+          List<KeyValue> found = new ArrayList<>();
+          for (int i = 0; i < names.size(); i++) {
+            long created = names.get(i).getCreateRevision();
+            answers.get(i).getKvsList().stream()
+                .filter(kv -> kv.getCreateRevision() == created)
+                .forEach(found::add);
+          }
+          return found;
+        });
   }
 }

@@ -86,12 +86,11 @@ final class Proof {
   }
 
   private static void failWith(CompletableFuture<?> whole, CompletableFuture<?> part) {
-    part.whenComplete(
-        (done, error) -> {
-          if (error != null) {
-            whole.completeExceptionally(error);
-          }
-        });
+    part.whenComplete((done, error) -> {
+      if (error != null) {
+        whole.completeExceptionally(error);
+      }
+    });
   }
 
   private RangeResponse seen(long leaseId, RangeResponse sighting) {

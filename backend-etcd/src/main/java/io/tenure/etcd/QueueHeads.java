@@ -78,18 +78,16 @@ final class QueueHeads {
             removal.toBuilder()
                 .addSuccess(Protocol.put(keys.removedHeads(leaseId), record, leaseId))
                 .build())
-        .thenApply(
-            answer -> {
-              if (answer.getSucceeded()) {
-                removed.applied(text);
-              }
-              return answer;
-            })
-        .exceptionallyCompose(
-            error ->
-                ErrorMapper.isNoSpace(ErrorMapper.explain(Effect.WRITE, what, error))
-                    ? plain.get()
-                    : CompletableFuture.failedFuture(error));
+        .thenApply(answer -> {
+          if (answer.getSucceeded()) {
+            removed.applied(text);
+          }
+          return answer;
+        })
+        .exceptionallyCompose(error ->
+            ErrorMapper.isNoSpace(ErrorMapper.explain(Effect.WRITE, what, error))
+                ? plain.get()
+                : CompletableFuture.failedFuture(error));
   }
 
   /**
@@ -110,13 +108,12 @@ final class QueueHeads {
             .build();
     return requests
         .txn("read the predecessor of " + own, both)
-        .thenApply(
-            answer ->
-                Protocol.found(answer.getResponses(1))
-                    .filter(heads -> RemovedHeads.contains(text(heads), predecessor))
-                    .flatMap(heads -> Protocol.found(answer.getResponses(0)))
-                    .filter(kv -> kv.getCreateRevision() == own.order())
-                    .map(kv -> new QueueView(List.of(own), answer.getHeader().getRevision())));
+        .thenApply(answer ->
+            Protocol.found(answer.getResponses(1))
+                .filter(heads -> RemovedHeads.contains(text(heads), predecessor))
+                .flatMap(heads -> Protocol.found(answer.getResponses(0)))
+                .filter(kv -> kv.getCreateRevision() == own.order())
+                .map(kv -> new QueueView(List.of(own), answer.getHeader().getRevision())));
   }
 
   private static String text(KeyValue heads) {

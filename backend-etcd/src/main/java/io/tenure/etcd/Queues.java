@@ -54,16 +54,14 @@ final class Queues {
   private CompletableFuture<QueueView> read(QueueName queue, Detail detail, RangeRequest range) {
     return requests
         .range("read " + queue, range)
-        .thenCompose(
-            answer ->
-                detail == Detail.NAMES
-                    ? owners.of(queue, answer)
-                    : CompletableFuture.completedFuture(answer))
-        .thenApply(
-            answer ->
-                new QueueView(
-                    inOrder(entries(keys, queue, answer.getKvsList(), detail)),
-                    answer.getHeader().getRevision()));
+        .thenCompose(answer ->
+            detail == Detail.NAMES
+                ? owners.of(queue, answer)
+                : CompletableFuture.completedFuture(answer))
+        .thenApply(answer ->
+            new QueueView(
+                inOrder(entries(keys, queue, answer.getKvsList(), detail)),
+                answer.getHeader().getRevision()));
   }
 
   /**
@@ -80,21 +78,20 @@ final class Queues {
     RangeRequest page = Protocol.all(prefix, true).toBuilder().setKey(from).setLimit(PAGE).build();
     return requests
         .range("list queues", page)
-        .thenCompose(
-            answer -> {
-              for (KeyValue kv : answer.getKvsList()) {
-                String key = kv.getKey().substring(prefix.size()).toStringUtf8();
-                int slash = key.indexOf('/');
-                if (slash > 0 && EntryName.parse(key.substring(slash + 1)).isPresent()) {
-                  names.add(key.substring(0, slash));
-                }
-              }
-              if (!answer.getMore()) {
-                return CompletableFuture.completedFuture(List.copyOf(names));
-              }
-              ByteString last = answer.getKvs(answer.getKvsCount() - 1).getKey();
-              return list(prefix, last.concat(ByteString.copyFrom(new byte[1])), names);
-            });
+        .thenCompose(answer -> {
+          for (KeyValue kv : answer.getKvsList()) {
+            String key = kv.getKey().substring(prefix.size()).toStringUtf8();
+            int slash = key.indexOf('/');
+            if (slash > 0 && EntryName.parse(key.substring(slash + 1)).isPresent()) {
+              names.add(key.substring(0, slash));
+            }
+          }
+          if (!answer.getMore()) {
+            return CompletableFuture.completedFuture(List.copyOf(names));
+          }
+          ByteString last = answer.getKvs(answer.getKvsCount() - 1).getKey();
+          return list(prefix, last.concat(ByteString.copyFrom(new byte[1])), names);
+        });
   }
 
   /** Overwrites or deletes an entry of any session. An overwritten entry keeps its lease. */
@@ -125,17 +122,16 @@ final class Queues {
     // removed and would block the queue.
     return keys.entryName(queue, kv.getKey())
         .filter(name -> kv.getLease() != 0)
-        .map(
-            name ->
-                new Entry(
-                    queue,
-                    name.id(),
-                    name.kind(),
-                    kv.getCreateRevision(),
-                    kv.getCreateRevision(),
-                    Long.toHexString(kv.getLease()),
-                    detail == Detail.NAMES
-                        ? Optional.empty()
-                        : Optional.of(kv.getValue().toByteArray())));
+        .map(name ->
+            new Entry(
+                queue,
+                name.id(),
+                name.kind(),
+                kv.getCreateRevision(),
+                kv.getCreateRevision(),
+                Long.toHexString(kv.getLease()),
+                detail == Detail.NAMES
+                    ? Optional.empty()
+                    : Optional.of(kv.getValue().toByteArray())));
   }
 }

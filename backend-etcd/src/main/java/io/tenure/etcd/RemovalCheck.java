@@ -94,11 +94,10 @@ final class RemovalCheck {
     return requests
         .txn(WHAT, reads.build())
         .thenAccept(answer -> answered(sentAt, removals, answer))
-        .exceptionally(
-            error -> {
-              failed(removals, ErrorMapper.explain(Effect.READ, WHAT, error));
-              return null;
-            });
+        .exceptionally(error -> {
+          failed(removals, ErrorMapper.explain(Effect.READ, WHAT, error));
+          return null;
+        });
   }
 
   private synchronized List<Removal> takeRemovalsToCheck() {

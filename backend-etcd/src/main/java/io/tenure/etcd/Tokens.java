@@ -88,14 +88,13 @@ final class Tokens {
       public void applyRequestMetadata(
           RequestInfo request, Executor executor, MetadataApplier applier) {
         token(channel, client, timeout)
-            .whenComplete(
-                (headers, error) -> {
-                  if (error == null) {
-                    applier.apply(headers);
-                  } else {
-                    applier.fail(Status.UNAUTHENTICATED.withCause(Stages.unwrap(error)));
-                  }
-                });
+            .whenComplete((headers, error) -> {
+              if (error == null) {
+                applier.apply(headers);
+              } else {
+                applier.fail(Status.UNAUTHENTICATED.withCause(Stages.unwrap(error)));
+              }
+            });
       }
     };
   }
@@ -120,14 +119,13 @@ final class Tokens {
     // supplier.
     CompletableFuture.supplyAsync(this::request, CallbackExecutor.BLOCKING)
         .thenCompose(request -> fetch(request, channel, timeout))
-        .whenComplete(
-            (headers, error) -> {
-              if (error == null) {
-                fetched.complete(headers);
-              } else {
-                fetched.completeExceptionally(error);
-              }
-            });
+        .whenComplete((headers, error) -> {
+          if (error == null) {
+            fetched.complete(headers);
+          } else {
+            fetched.completeExceptionally(error);
+          }
+        });
     return fetched;
   }
 
@@ -145,16 +143,14 @@ final class Tokens {
         .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
         .authenticate(request, reply);
     return reply
-        .thenApply(
-            answer -> {
-              Metadata headers = new Metadata();
-              headers.put(TOKEN, answer.getToken());
-              return headers;
-            })
-        .exceptionallyCompose(
-            error ->
-                ErrorMapper.isAuthenticationOff(error)
-                    ? CompletableFuture.completedFuture(new Metadata())
-                    : CompletableFuture.failedFuture(error));
+        .thenApply(answer -> {
+          Metadata headers = new Metadata();
+          headers.put(TOKEN, answer.getToken());
+          return headers;
+        })
+        .exceptionallyCompose(error ->
+            ErrorMapper.isAuthenticationOff(error)
+                ? CompletableFuture.completedFuture(new Metadata())
+                : CompletableFuture.failedFuture(error));
   }
 }

@@ -330,11 +330,10 @@ final class WatchStream implements ClientResponseObserver<WatchRequest, WatchRes
 
   @Override
   public void onError(Throwable error) {
-    CallbackExecutor.BLOCKING.execute(
-        () -> {
-          owner.failed(channel, error);
-          end(ErrorMapper.explain(Effect.READ, "watch", error));
-        });
+    CallbackExecutor.BLOCKING.execute(() -> {
+      owner.failed(channel, error);
+      end(ErrorMapper.explain(Effect.READ, "watch", error));
+    });
   }
 
   @Override

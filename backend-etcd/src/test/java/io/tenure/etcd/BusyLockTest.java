@@ -66,13 +66,12 @@ class BusyLockTest extends StoreTest {
       }
       link.heal();
       lock.awaitGrants();
-      lock.whileHeld(
-          () -> {
-            lock.history.compact();
-            link.closeConnections();
-            lock.history.compact();
-            return null;
-          });
+      lock.whileHeld(() -> {
+        lock.history.compact();
+        link.closeConnections();
+        lock.history.compact();
+        return null;
+      });
     }
 
     lock.assertOnlyUnblockedEntriesWereGranted();
@@ -120,13 +119,12 @@ class BusyLockTest extends StoreTest {
           closeLater(CoordinationClient.builder(EtcdBackend.connect(url)).leaseTtl(TTL).build());
       DistributedLock lock = client.lock(name).onLoss(LossPolicy.report());
       contenders.add(
-          threads.submit(
-              () -> {
-                for (int turn = 0; !isOver; turn++) {
-                  take(lock, attempts.get(turn % attempts.size()));
-                }
-                return null;
-              }));
+          threads.submit(() -> {
+            for (int turn = 0; !isOver; turn++) {
+              take(lock, attempts.get(turn % attempts.size()));
+            }
+            return null;
+          }));
     }
 
     private void take(DistributedLock lock, Attempt attempt) throws InterruptedException {

@@ -161,17 +161,14 @@ class ClusterTest {
   private static Set<EntrySpec> withdraw(
       StoreSession session, QueueName queue, Set<EntrySpec> specs) {
     Map<EntrySpec, CompletionStage<Boolean>> tries = new HashMap<>();
-    specs.forEach(
-        spec ->
-            tries.put(
-                spec,
-                session.withdraw(queue, spec.id()).handle((removed, error) -> error == null)));
-    tries.forEach(
-        (spec, known) -> {
-          if (known.toCompletableFuture().join()) {
-            specs.remove(spec);
-          }
-        });
+    specs.forEach(spec ->
+        tries.put(
+            spec, session.withdraw(queue, spec.id()).handle((removed, error) -> error == null)));
+    tries.forEach((spec, known) -> {
+      if (known.toCompletableFuture().join()) {
+        specs.remove(spec);
+      }
+    });
     return specs;
   }
 }

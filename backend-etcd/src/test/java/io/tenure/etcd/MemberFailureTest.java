@@ -37,11 +37,10 @@ class MemberFailureTest {
   /** Opens a session and returns the number of failed attempts. */
   private static int failuresToOpen(StoreConnection backend) throws Exception {
     int[] attempts = {0};
-    StoreAnswers.answered(
-        () -> {
-          attempts[0]++;
-          return backend.openSession();
-        });
+    StoreAnswers.answered(() -> {
+      attempts[0]++;
+      return backend.openSession();
+    });
     return attempts[0] - 1;
   }
 

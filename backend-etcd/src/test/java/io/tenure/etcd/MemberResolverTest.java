@@ -37,10 +37,9 @@ class MemberResolverTest {
                 .setDefaultPort(1)
                 .setProxyDetector(address -> null)
                 .setSynchronizationContext(
-                    new SynchronizationContext(
-                        (thread, error) -> {
-                          throw new AssertionError(error);
-                        }))
+                    new SynchronizationContext((thread, error) -> {
+                      throw new AssertionError(error);
+                    }))
                 .setServiceConfigParser(
                     new ServiceConfigParser() {
                       @Override

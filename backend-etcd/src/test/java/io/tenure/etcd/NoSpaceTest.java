@@ -89,10 +89,9 @@ class NoSpaceTest extends StoreTest {
     // A server with an alarm never counts as ready, so the heartbeats wait for it.
     server.stop();
     server.start();
-    Eventually.eventually(
-        () ->
-            assertThat(StoreAnswers.failure(session.heartbeat()))
-                .hasMessageContaining("space exceeded"));
+    Eventually.eventually(() ->
+        assertThat(StoreAnswers.failure(session.heartbeat()))
+            .hasMessageContaining("space exceeded"));
 
     makeRoom();
     assertThat(StoreAnswers.answered(session::heartbeat)).isGreaterThan(TTL.dividedBy(2));
@@ -163,15 +162,14 @@ class NoSpaceTest extends StoreTest {
       EntrySpec spec = new EntrySpec(entry().id(), "w", new byte[4096]);
       session
           .enqueue(new QueueName(prefix + spec.id()), spec)
-          .whenComplete(
-              (enqueued, error) -> {
-                if (error != null
-                    && ErrorMapper.explain(Effect.WRITE, "enqueue", error).outcome()
-                        == Outcome.NOT_DONE) {
-                  notDone.add(spec.id());
-                }
-                flying.release();
-              });
+          .whenComplete((enqueued, error) -> {
+            if (error != null
+                && ErrorMapper.explain(Effect.WRITE, "enqueue", error).outcome()
+                    == Outcome.NOT_DONE) {
+              notDone.add(spec.id());
+            }
+            flying.release();
+          });
     }
     flying.acquire(AT_ONCE);
     assertThat(etcd.keys("tenure/" + prefix))

@@ -219,11 +219,10 @@ class ProofTest {
     CompletableFuture<Void> resumed = new CompletableFuture<>();
     session
         .ended()
-        .thenRun(
-            () -> {
-              reporting.complete(null);
-              resumed.join();
-            });
+        .thenRun(() -> {
+          reporting.complete(null);
+          resumed.join();
+        });
     goBack();
     // Without a session, so that it is found and not yet reported.
     Eventually.answer(backend.queues("locks"));

@@ -27,11 +27,10 @@ class SessionTest extends StoreTest {
     assertThat(etcd.leases()).contains(session.id());
     assertThat(etcd.under("tenure/.session/" + session.id()))
         .singleElement()
-        .satisfies(
-            key -> {
-              assertThat(key.getValue().toString()).isEqualTo("tester");
-              assertThat(Long.toHexString(key.getLease())).isEqualTo(session.id());
-            });
+        .satisfies(key -> {
+          assertThat(key.getValue().toString()).isEqualTo("tester");
+          assertThat(Long.toHexString(key.getLease())).isEqualTo(session.id());
+        });
   }
 
   @Test

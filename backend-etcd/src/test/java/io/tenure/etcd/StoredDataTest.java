@@ -45,14 +45,13 @@ class StoredDataTest extends StoredDataContract {
     @Override
     public List<StoredKey> read() {
       return etcd.under(ROOT).stream()
-          .map(
-              kv ->
-                  new StoredKey(
-                      kv.getKey().toString(UTF_8),
-                      Optional.of(kv.getLease()).filter(id -> id != 0).map(Long::toHexString),
-                      kv.getValue().getBytes(),
-                      kv.getCreateRevision(),
-                      kv.getModRevision()))
+          .map(kv ->
+              new StoredKey(
+                  kv.getKey().toString(UTF_8),
+                  Optional.of(kv.getLease()).filter(id -> id != 0).map(Long::toHexString),
+                  kv.getValue().getBytes(),
+                  kv.getCreateRevision(),
+                  kv.getModRevision()))
           .sorted(Comparator.comparingLong(StoredKey::created))
           .toList();
     }

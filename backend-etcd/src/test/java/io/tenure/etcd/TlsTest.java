@@ -139,11 +139,10 @@ class TlsTest {
     try (Client jetcd =
             Client.builder()
                 .endpoints(server.url())
-                .sslContext(
-                    context ->
-                        context
-                            .trustManager(authority.toFile())
-                            .keyManager(certificate.toFile(), key.toFile()))
+                .sslContext(context ->
+                    context
+                        .trustManager(authority.toFile())
+                        .keyManager(certificate.toFile(), key.toFile()))
                 .interceptor(EtcdBackend.interceptor())
                 .build();
         CoordinationClient client = CoordinationClient.create(EtcdBackend.using(jetcd));

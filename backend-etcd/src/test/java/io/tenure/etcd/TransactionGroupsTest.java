@@ -123,9 +123,8 @@ class TransactionGroupsTest extends StoreTest {
   }
 
   private static CompletionStage<Optional<Outcome>> outcome(CompletionStage<?> request) {
-    return request.handle(
-        (done, error) ->
-            Optional.ofNullable(error)
-                .map(failure -> ErrorMapper.explain(Effect.WRITE, "enqueue", failure).outcome()));
+    return request.handle((done, error) ->
+        Optional.ofNullable(error)
+            .map(failure -> ErrorMapper.explain(Effect.WRITE, "enqueue", failure).outcome()));
   }
 }

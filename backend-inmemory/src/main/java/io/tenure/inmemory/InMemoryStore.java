@@ -164,12 +164,11 @@ public final class InMemoryStore {
    * @return false if there was no such session
    */
   public boolean expireSession(String id) {
-    return apply(
-        model -> {
-          Optional<StoredSession> session = model.session(id);
-          session.ifPresent(model::end);
-          return session.isPresent();
-        });
+    return apply(model -> {
+      Optional<StoredSession> session = model.session(id);
+      session.ifPresent(model::end);
+      return session.isPresent();
+    });
   }
 
   /**
@@ -207,10 +206,9 @@ public final class InMemoryStore {
    * @return the number of watches
    */
   public int watchCount() {
-    return apply(
-        model ->
-            watches().size()
-                + model.sessions().stream().mapToInt(session -> session.waits().size()).sum());
+    return apply(model ->
+        watches().size()
+            + model.sessions().stream().mapToInt(session -> session.waits().size()).sum());
   }
 
   /**
@@ -279,11 +277,10 @@ public final class InMemoryStore {
   }
 
   void run(Consumer<StoreModel> work) {
-    this.<Boolean>apply(
-        model -> {
-          work.accept(model);
-          return true;
-        });
+    this.<Boolean>apply(model -> {
+      work.accept(model);
+      return true;
+    });
   }
 
   /** Ends every expired session, in the order of their expiry. */
@@ -324,12 +321,11 @@ public final class InMemoryStore {
   }
 
   private void checkExpiry(StoredSession session) {
-    run(
-        model -> {
-          if (session.isOpen()) {
-            scheduleExpiry(session);
-          }
-        });
+    run(model -> {
+      if (session.isOpen()) {
+        scheduleExpiry(session);
+      }
+    });
   }
 
   private void deliverAll(Optional<Runnable> first) {

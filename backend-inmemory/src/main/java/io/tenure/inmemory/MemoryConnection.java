@@ -41,13 +41,12 @@ final class MemoryConnection implements StoreConnection {
 
   /** Sends a request, which is refused once the connection is closed. */
   <T extends @Nullable Object> CompletionStage<T> send(Function<StoreModel, T> work) {
-    return store.request(
-        model -> {
-          if (closed) {
-            throw new StoreException(REFUSED, "the backend is closed");
-          }
-          return work.apply(model);
-        });
+    return store.request(model -> {
+      if (closed) {
+        throw new StoreException(REFUSED, "the backend is closed");
+      }
+      return work.apply(model);
+    });
   }
 
   @Override
@@ -80,12 +79,11 @@ final class MemoryConnection implements StoreConnection {
               watch.changed();
               return null;
             })
-        .whenComplete(
-            (begun, failure) -> {
-              if (failure != null) {
-                onEnd.accept(failure);
-              }
-            });
+        .whenComplete((begun, failure) -> {
+          if (failure != null) {
+            onEnd.accept(failure);
+          }
+        });
     return watch;
   }
 
@@ -103,14 +101,13 @@ final class MemoryConnection implements StoreConnection {
   /** Ends the client's watches and sessions. */
   @Override
   public void close() {
-    store.run(
-        model -> {
-          closed = true;
-          store.watches().removeIf(watch -> watch.owner() == this);
-          model.sessions().stream()
-              .filter(session -> session.owner() == this)
-              .toList()
-              .forEach(model::end);
-        });
+    store.run(model -> {
+      closed = true;
+      store.watches().removeIf(watch -> watch.owner() == this);
+      model.sessions().stream()
+          .filter(session -> session.owner() == this)
+          .toList()
+          .forEach(model::end);
+    });
   }
 }

@@ -42,12 +42,11 @@ record MemorySession(MemoryConnection connection, StoredSession stored) implemen
 
   @Override
   public CompletionStage<Duration> heartbeat() {
-    return connection.send(
-        model -> {
-          stored.requireOpen();
-          connection.store().extend(stored);
-          return ttl();
-        });
+    return connection.send(model -> {
+      stored.requireOpen();
+      connection.store().extend(stored);
+      return ttl();
+    });
   }
 
   @Override
@@ -65,17 +64,16 @@ record MemorySession(MemoryConnection connection, StoredSession stored) implemen
   public CompletionStage<List<Enqueued>> tryEnqueue(
       Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
     Map<QueueName, EntrySpec> copy = new LinkedHashMap<>(specs);
-    return connection.send(
-        model -> {
-          stored.requireOpen();
-          List<Entry> present =
-              copy.keySet().stream()
-                  .flatMap(queue -> model.view(queue, Detail.NAMES).entries().stream())
-                  .toList();
-          return SingleAttempts.isTaken(copy, grants, present)
-              ? List.of()
-              : model.enqueueAll(stored, copy);
-        });
+    return connection.send(model -> {
+      stored.requireOpen();
+      List<Entry> present =
+          copy.keySet().stream()
+              .flatMap(queue -> model.view(queue, Detail.NAMES).entries().stream())
+              .toList();
+      return SingleAttempts.isTaken(copy, grants, present)
+          ? List.of()
+          : model.enqueueAll(stored, copy);
+    });
   }
 
   @Override
@@ -91,11 +89,10 @@ record MemorySession(MemoryConnection connection, StoredSession stored) implemen
   @Override
   public CompletionStage<@Nullable Void> update(Entry own, byte[] payload) {
     byte[] copy = payload.clone();
-    return connection.<@Nullable Void>send(
-        model -> {
-          model.update(stored, own, copy);
-          return null;
-        });
+    return connection.<@Nullable Void>send(model -> {
+      model.update(stored, own, copy);
+      return null;
+    });
   }
 
   @Override
@@ -119,11 +116,10 @@ record MemorySession(MemoryConnection connection, StoredSession stored) implemen
   public CompletionStage<@Nullable Void> close() {
     return connection
         .store()
-        .<@Nullable Void>request(
-            model -> {
-              model.end(stored);
-              return null;
-            });
+        .<@Nullable Void>request(model -> {
+          model.end(stored);
+          return null;
+        });
   }
 
   @Override

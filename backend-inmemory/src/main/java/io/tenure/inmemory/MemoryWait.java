@@ -33,14 +33,13 @@ final class MemoryWait implements StoredWait, Subscription {
     MemoryWait wait = new MemoryWait(connection.store(), session, entry, listener);
     connection
         .send(model -> model.await(wait))
-        .whenComplete(
-            (gone, failure) -> {
-              if (failure != null) {
-                wait.fail(failure);
-              } else if (gone) {
-                wait.complete();
-              }
-            });
+        .whenComplete((gone, failure) -> {
+          if (failure != null) {
+            wait.fail(failure);
+          } else if (gone) {
+            wait.complete();
+          }
+        });
     return wait;
   }
 
@@ -56,22 +55,20 @@ final class MemoryWait implements StoredWait, Subscription {
 
   @Override
   public void entryRevoked() {
-    store.emit(
-        () -> {
-          if (!ended.get()) {
-            listener.revoked();
-          }
-        });
+    store.emit(() -> {
+      if (!ended.get()) {
+        listener.revoked();
+      }
+    });
   }
 
   @Override
   public void entryWoken(long mark) {
-    store.emit(
-        () -> {
-          if (!ended.get()) {
-            listener.woken(mark);
-          }
-        });
+    store.emit(() -> {
+      if (!ended.get()) {
+        listener.woken(mark);
+      }
+    });
   }
 
   @Override

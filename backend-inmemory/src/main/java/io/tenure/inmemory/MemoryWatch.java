@@ -58,13 +58,12 @@ final class MemoryWatch implements Subscription {
   private void show() {
     InMemoryStore store = owner.store();
     store
-        .apply(
-            model -> {
-              deliveryPending = false;
-              return store.watches().contains(this)
-                  ? Optional.of(model.view(queue, detail))
-                  : Optional.<QueueView>empty();
-            })
+        .apply(model -> {
+          deliveryPending = false;
+          return store.watches().contains(this)
+              ? Optional.of(model.view(queue, detail))
+              : Optional.<QueueView>empty();
+        })
         .ifPresent(onView);
   }
 

@@ -195,17 +195,16 @@ final class JdbcDriver implements CasDriver {
 
   private int updateUnlessConflict(Sql sql) throws SQLException {
     checkSize(sql);
-    return run(
-        connection -> {
-          try {
-            return connections.update(connection, sql);
-          } catch (SQLException e) {
-            if (dialect.isConflict(e)) {
-              return CONFLICT;
-            }
-            throw e;
-          }
-        });
+    return run(connection -> {
+      try {
+        return connections.update(connection, sql);
+      } catch (SQLException e) {
+        if (dialect.isConflict(e)) {
+          return CONFLICT;
+        }
+        throw e;
+      }
+    });
   }
 
   /**
@@ -229,15 +228,14 @@ final class JdbcDriver implements CasDriver {
           Outcome.STORE_REGRESSED, String.valueOf(earlier.getMessage()), earlier);
     }
     try {
-      return connections.use(
-          connection -> {
-            try {
-              dialect.beforeStatement(connection);
-              return work.on(connection);
-            } catch (SQLException e) {
-              throw Dialect.filtered(e).orElseGet(() -> dialect.explain(connection, e));
-            }
-          });
+      return connections.use(connection -> {
+        try {
+          dialect.beforeStatement(connection);
+          return work.on(connection);
+        } catch (SQLException e) {
+          throw Dialect.filtered(e).orElseGet(() -> dialect.explain(connection, e));
+        }
+      });
     } catch (StoreException e) {
       throw e.outcome() == Outcome.STORE_REGRESSED ? regressed(e) : e;
     }

@@ -89,9 +89,8 @@ final class MySqlErrors {
   /** Returns whether a login has failed in a way that counts towards blocking the account. */
   static boolean isWrongPassword(SQLException e) {
     return Causes.chain(e).stream()
-        .anyMatch(
-            cause ->
-                cause instanceof SQLException sql && WRONG_LOGINS.contains(sql.getErrorCode()));
+        .anyMatch(cause ->
+            cause instanceof SQLException sql && WRONG_LOGINS.contains(sql.getErrorCode()));
   }
 
   static boolean isDenied(SQLException e) {

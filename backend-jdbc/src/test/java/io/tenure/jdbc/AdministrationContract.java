@@ -120,11 +120,10 @@ abstract class AdministrationContract extends GuardedWriteContract {
             System::nanoTime);
     closing(client::close);
     // The client has examined the source once it keeps its connection.
-    eventually(
-        () -> {
-          Connection first = client.use(lent -> lent);
-          assertThat(client.<Connection>use(lent -> lent)).isSameAs(first);
-        });
+    eventually(() -> {
+      Connection first = client.use(lent -> lent);
+      assertThat(client.<Connection>use(lent -> lent)).isSameAs(first);
+    });
 
     setGlobal("read_only", "ON");
     assertFails(Outcome.NOT_DONE, "is read-only", () -> client.use(MySql::identifyPrimary));

@@ -41,15 +41,13 @@ final class DataSources {
 
   /** Imitates a proxy of statements: one connection, whose statements go where the router says. */
   static DataSource routing(Function<String, Connection> router) {
-    return lending(
-        () ->
-            proxy(
-                Connection.class,
-                (self, method, arguments) -> {
-                  String sql =
-                      method.getName().equals("prepareStatement") ? (String) arguments[0] : "";
-                  return forward(router.apply(sql), method, arguments);
-                }));
+    return lending(() ->
+        proxy(
+            Connection.class,
+            (self, method, arguments) -> {
+              String sql = method.getName().equals("prepareStatement") ? (String) arguments[0] : "";
+              return forward(router.apply(sql), method, arguments);
+            }));
   }
 
   /** Changes a prepared statement, or rejects it. */
@@ -59,16 +57,15 @@ final class DataSources {
 
   /** Imitates a pool's filter on one connection. */
   static DataSource filtering(Connection connection, Filter filter) {
-    return lending(
-        () ->
-            proxy(
-                Connection.class,
-                (self, method, arguments) -> {
-                  if (method.getName().equals("prepareStatement")) {
-                    arguments[0] = filter.apply((String) arguments[0]);
-                  }
-                  return forward(connection, method, arguments);
-                }));
+    return lending(() ->
+        proxy(
+            Connection.class,
+            (self, method, arguments) -> {
+              if (method.getName().equals("prepareStatement")) {
+                arguments[0] = filter.apply((String) arguments[0]);
+              }
+              return forward(connection, method, arguments);
+            }));
   }
 
   /** Imitates Spring's lazy proxy, which borrows a connection only when it is first used. */
@@ -91,14 +88,13 @@ final class DataSources {
   /** Imitates a server with another setup, which answers SHOW VARIABLES with this one variable. */
   static DataSource showing(Connection connection, String variable, String value) {
     String row = "SELECT '%s', '%s'".formatted(variable, value);
-    return lending(
-        () ->
-            proxy(
-                Connection.class,
-                (self, method, arguments) ->
-                    method.getName().equals("createStatement")
-                        ? showing(connection.createStatement(), row)
-                        : forward(connection, method, arguments)));
+    return lending(() ->
+        proxy(
+            Connection.class,
+            (self, method, arguments) ->
+                method.getName().equals("createStatement")
+                    ? showing(connection.createStatement(), row)
+                    : forward(connection, method, arguments)));
   }
 
   private static Statement showing(Statement statement, String row) {

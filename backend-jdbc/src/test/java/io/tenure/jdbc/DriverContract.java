@@ -226,12 +226,11 @@ abstract class DriverContract {
   void requestsGoOnWhileTheApplicationExhaustsThePool() throws Exception {
     HikariDataSource pool = pool(2);
     CasDriver driver = driver(JdbcBackend.using(pool));
-    eventually(
-        () -> {
-          driver.server();
-          assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isEqualTo(1);
-          assertThat(pool.getHikariPoolMXBean().getIdleConnections()).isEqualTo(1);
-        });
+    eventually(() -> {
+      driver.server();
+      assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isEqualTo(1);
+      assertThat(pool.getHikariPoolMXBean().getIdleConnections()).isEqualTo(1);
+    });
 
     try (Connection application = pool.getConnection()) {
       driver.create(Map.of("a", stored(1)));

@@ -20,11 +20,10 @@ final class Drivers {
     var _ =
         backend
             .engine()
-            .withDrivers(
-                factory -> {
-                  factories.add(factory);
-                  return factory;
-                });
+            .withDrivers(factory -> {
+              factories.add(factory);
+              return factory;
+            });
     return factories.get(0);
   }
 }

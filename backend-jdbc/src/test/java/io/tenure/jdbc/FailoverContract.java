@@ -120,10 +120,9 @@ abstract class FailoverContract {
     servers.promote();
 
     assertThat(answer(before.lost())).isEqualTo(LossReason.STORE_REGRESSED);
-    eventually(
-        () ->
-            assertThat(catchThrowable(() -> client.cells().get("k")))
-                .hasMessageContaining(TWO_PRIMARIES));
+    eventually(() ->
+        assertThat(catchThrowable(() -> client.cells().get("k")))
+            .hasMessageContaining(TWO_PRIMARIES));
 
     asRoot(servers.replica(), "SET GLOBAL read_only = ON");
     assertThat(client.lock("x").acquire().token()).isGreaterThan(before.token());

@@ -27,21 +27,18 @@ class PoolConnectionTest {
   void keepAConnection() {
     pool.setJdbcUrl("jdbc:h2:mem:");
     pool.setMaximumPoolSize(2);
-    eventually(
-        () -> {
-          client.use(Connection::getAutoCommit);
-          assertThat(pool.getHikariPoolMXBean().getIdleConnections()).isOne();
-          assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isOne();
-        });
+    eventually(() -> {
+      client.use(Connection::getAutoCommit);
+      assertThat(pool.getHikariPoolMXBean().getIdleConnections()).isOne();
+      assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isOne();
+    });
   }
 
   private void failWith(SQLException failure) {
-    assertThatThrownBy(
-            () ->
-                client.use(
-                    connection -> {
-                      throw failure;
-                    }))
+    assertThatThrownBy(() ->
+            client.use(connection -> {
+              throw failure;
+            }))
         .isSameAs(failure);
   }
 
@@ -63,11 +60,10 @@ class PoolConnectionTest {
       assertThat(client.<Connection>use(connection -> connection)).isSameAs(first);
     }
 
-    eventually(
-        () -> {
-          assertThat(first.isClosed()).isTrue();
-          assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isOne();
-        });
+    eventually(() -> {
+      assertThat(first.isClosed()).isTrue();
+      assertThat(pool.getHikariPoolMXBean().getActiveConnections()).isOne();
+    });
   }
 
   @Test

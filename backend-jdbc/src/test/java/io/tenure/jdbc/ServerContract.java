@@ -151,10 +151,9 @@ abstract class ServerContract extends DriverContract {
   @Test
   void aDataSourceThatThrowsIsAnOutageWithItsCause() {
     DataSource source =
-        DataSources.lending(
-            () -> {
-              throw new IllegalStateException("no tenant");
-            });
+        DataSources.lending(() -> {
+          throw new IllegalStateException("no tenant");
+        });
 
     assertFails(Outcome.NOT_DONE, "no tenant", () -> driver(JdbcBackend.using(source)));
   }

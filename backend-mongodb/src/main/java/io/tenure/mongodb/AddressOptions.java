@@ -15,7 +15,8 @@ final class AddressOptions {
           directConnection gssapiServiceName heartbeatFrequencyMS loadBalanced maxIdleTimeMS
           maxLifeTimeMS proxyHost proxyPassword proxyPort proxyUsername replicaSet
           serverMonitoringMode srvAllowedHostsSuffix srvMaxHosts srvServiceName
-          sslInvalidHostNameAllowed tlsAllowInvalidHostnames tlsInsecure zlibCompressionLevel""");
+          sslInvalidHostNameAllowed tlsAllowInvalidHostnames tlsInsecure zlibCompressionLevel\
+          """);
 
   /** An application's address may have these options, but Tenure makes its own choices. */
   private static final List<String> IGNORED =
@@ -24,7 +25,8 @@ final class AddressOptions {
           enableOverloadRetargeting j journal localThresholdMS maxAdaptiveRetries maxConnecting
           maxPoolSize maxStalenessSeconds minPoolSize readConcernLevel readPreference retryReads
           retryWrites safe serverSelectionTimeoutMS socketTimeoutMS timeoutMS uuidRepresentation w
-          waitQueueTimeoutMS wtimeout wtimeoutMS""");
+          waitQueueTimeoutMS wtimeout wtimeoutMS\
+          """);
 
   private AddressOptions() {}
 

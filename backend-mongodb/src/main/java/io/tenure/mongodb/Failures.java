@@ -121,11 +121,10 @@ final class Failures {
 
   private static boolean mayReplicate(ClusterDescription cluster) {
     return cluster.getServerDescriptions().stream()
-        .anyMatch(
-            it ->
-                it.isReplicaSetMember()
-                    ? it.getHosts().size() + it.getPassives().size() > 1
-                    : !it.isStandAlone());
+        .anyMatch(it ->
+            it.isReplicaSetMember()
+                ? it.getHosts().size() + it.getPassives().size() > 1
+                : !it.isStandAlone());
   }
 
   /** Explains the {@code writeConcernError} of an answer. */

@@ -98,12 +98,10 @@ record StoreDocument(String root) {
   /** Adds the records that are missing, and creates the document and its collection if needed. */
   BsonDocument create(Map<String, Stored> records) {
     BsonDocument next = new BsonDocument();
-    records.forEach(
-        (key, stored) -> {
-          BsonArray choices =
-              new BsonArray(List.of(new BsonString("$" + path(key)), encode(stored)));
-          next.put(path(key), new BsonDocument("$ifNull", choices));
-        });
+    records.forEach((key, stored) -> {
+      BsonArray choices = new BsonArray(List.of(new BsonString("$" + path(key)), encode(stored)));
+      next.put(path(key), new BsonDocument("$ifNull", choices));
+    });
     BsonArray pipeline = new BsonArray(List.of(new BsonDocument("$set", next)));
     return command(id(), pipeline, List.of()).append("upsert", BsonBoolean.TRUE);
   }

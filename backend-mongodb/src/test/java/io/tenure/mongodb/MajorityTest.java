@@ -85,10 +85,9 @@ class MajorityTest {
       secondaries.forEach(member -> failPoint(member, "stopReplProducer", true));
 
       // On a busy machine, the client can give up before the server's answer arrives.
-      eventually(
-          () ->
-              assertThatThrownBy(() -> driver.create(Map.of("stalled", Clients.record(1))))
-                  .hasMessageContainingAll("no majority", "rs.status()"));
+      eventually(() ->
+          assertThatThrownBy(() -> driver.create(Map.of("stalled", Clients.record(1))))
+              .hasMessageContainingAll("no majority", "rs.status()"));
       assertThatThrownBy(() -> driver.read(Map.of("stalled", 0L)))
           .hasMessageContaining("replication may have stalled");
     } finally {
@@ -103,12 +102,11 @@ class MajorityTest {
       driver.create(Map.of("a", Clients.record(1)));
 
       // The client may not have heard from both secondaries yet.
-      eventually(
-          () -> {
-            BsonDocument before = storedDocuments();
-            assertThat(driver.read(Map.of("a", 0L, "b", 0L))).containsOnlyKeys("a");
-            assertThat(storedDocuments()).isEqualTo(before);
-          });
+      eventually(() -> {
+        BsonDocument before = storedDocuments();
+        assertThat(driver.read(Map.of("a", 0L, "b", 0L))).containsOnlyKeys("a");
+        assertThat(storedDocuments()).isEqualTo(before);
+      });
       assertThat(driver.storedBytes()).isPositive();
     }
   }
@@ -134,11 +132,10 @@ class MajorityTest {
       eventuallySucceeds(() -> client.cells().get("k"));
 
       secondary.kill();
-      eventually(
-          () -> {
-            failure(client.cells().getAsync("k"));
-            assertThat(client.health().problems()).anyMatch(it -> it.contains("has an arbiter"));
-          });
+      eventually(() -> {
+        failure(client.cells().getAsync("k"));
+        assertThat(client.health().problems()).anyMatch(it -> it.contains("has an arbiter"));
+      });
 
       secondary.restart();
       eventuallySucceeds(() -> client.cells().get("k"));

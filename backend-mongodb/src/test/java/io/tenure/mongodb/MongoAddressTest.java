@@ -55,13 +55,12 @@ class MongoAddressTest {
 
     assertThat((Set<?>) names.get(null))
         .isNotEmpty()
-        .allSatisfy(
-            name -> {
-              String address = "mongodb://a/shop?" + name + "=1&last=1";
-              assertThatIllegalArgumentException()
-                  .isThrownBy(() -> MongoBackend.connect(address))
-                  .withMessageMatching(".*('last'|number 2) is unknown.*");
-            });
+        .allSatisfy(name -> {
+          String address = "mongodb://a/shop?" + name + "=1&last=1";
+          assertThatIllegalArgumentException()
+              .isThrownBy(() -> MongoBackend.connect(address))
+              .withMessageMatching(".*('last'|number 2) is unknown.*");
+        });
   }
 
   @ParameterizedTest

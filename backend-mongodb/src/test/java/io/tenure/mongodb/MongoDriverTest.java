@@ -102,7 +102,8 @@ class MongoDriverTest {
          layout: {t: {$numberLong: '1'}, v: {$binary: {base64: 'AQ==', subType: '00'}}},
          'sessions/a1': {t: {$numberLong: '1'}, v: {$binary: {base64: 'AQ==', subType: '00'}}},
          cells7: {b255: {t: {$numberLong: '1'}, v: {$binary: {base64: 'AQ==', subType: '00'}}}},
-         queues1: {b32: {t: {$numberLong: '%d'}, v: {$binary: {base64: '%s', subType: '00'}}}}}""";
+         queues1: {b32: {t: {$numberLong: '%d'}, v: {$binary: {base64: '%s', subType: '00'}}}}}\
+        """;
     collection().insertOne(BsonDocument.parse(format1.formatted(5, 2, "Ag==")));
     try (CasDriver driver = Clients.driver(MongoBackend.using(borrowed, "app"), TIMEOUT)) {
       Map<String, Long> keys =

@@ -37,7 +37,8 @@ class SecuredTest {
                 """
                 {createRole: "tenure", roles: [], privileges: [{
                   resource: {db: "app", collection: "tenure_store"}, actions: ["find", "insert", "update"]
-                }]}""",
+                }]}\
+                """,
                 "{createUser: 'app', pwd: 'canary/', roles: ['tenure']}",
                 "{createUser: 'weak', pwd: 'canary', roles: ['read']}")) {
           admin.getDatabase("app").runCommand(Document.parse(command));

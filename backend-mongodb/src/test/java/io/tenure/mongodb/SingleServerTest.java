@@ -73,7 +73,8 @@ class SingleServerTest {
           server,
           """
           {update: 'tenure_store', updates: [{q: {}, u: {$inc: {'a.t': 1}}}],
-           writeConcern: {w: 1, j: false}, $db: 'app'}""");
+           writeConcern: {w: 1, j: false}, $db: 'app'}\
+          """);
       assertThatThrownBy(() -> driver.read(KEYS)).isInstanceOf(StoreException.class);
 
       failPoint(server, "pauseJournalFlusherBeforeFlush", false);

@@ -46,7 +46,8 @@ final class AbandonedBackends {
       Sql.transaction(
           """
           SELECT %1$s FROM pg_locks l JOIN pg_stat_activity a USING (pid)
-          WHERE %1$s = ANY (:tags) AND (a.wait_event = 'SyncRep' OR a.wait_event_type = 'Lock')"""
+          WHERE %1$s = ANY (:tags) AND (a.wait_event = 'SyncRep' OR a.wait_event_type = 'Lock')\
+          """
               .formatted(Sql.advisoryKey("l")));
 
   /**

@@ -30,16 +30,15 @@ final class Compatibility {
   }
 
   static void checkServer(String version) {
-    INCOMPATIBLE_DATABASES.forEach(
-        (mark, name) -> {
-          if (version.contains(mark)) {
-            throw new StoreException(
-                Outcome.REFUSED,
-                "this is "
-                    + name
-                    + ", on which Tenure's locks would not exclude each other: use PostgreSQL");
-          }
-        });
+    INCOMPATIBLE_DATABASES.forEach((mark, name) -> {
+      if (version.contains(mark)) {
+        throw new StoreException(
+            Outcome.REFUSED,
+            "this is "
+                + name
+                + ", on which Tenure's locks would not exclude each other: use PostgreSQL");
+      }
+    });
   }
 
   static void checkDriverForReads(Connection connection) throws SQLException {

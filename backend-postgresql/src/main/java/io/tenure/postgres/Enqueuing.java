@@ -28,7 +28,8 @@ final class Enqueuing {
   private static final String WANTED =
       """
       (SELECT each(:queues) queue, each(:floors) floor, each(:ids) id, each(:kinds) kind,
-        each(:payloads) payload) n""";
+        each(:payloads) payload) n\
+      """;
 
   /**
    * Selects the entries of the given queues, and whether each entry's session seems to be dead. In
@@ -42,7 +43,8 @@ final class Enqueuing {
         SELECT queue, revision, id, kind, session, NULL, EXISTS (SELECT FROM tenure_session s
           WHERE s.id = session AND s.id <> :session AND %s OFFSET 0)
         FROM tenure_entry WHERE queue = n.queue AND revision >= n.floor
-        ORDER BY revision OFFSET 0) e"""
+        ORDER BY revision OFFSET 0) e\
+      """
           .formatted(FLOORS, ExpiryQueries.isLate(1));
 
   /**
@@ -54,7 +56,8 @@ final class Enqueuing {
       """
       NOT EXISTS (SELECT FROM tenure_withdrawn
         WHERE session = :session AND queue = n.queue AND id = n.id OFFSET 0)
-      AND pg_try_advisory_xact_lock(%s)"""
+      AND pg_try_advisory_xact_lock(%s)\
+      """
           .formatted(Entries.lockKey("n.queue"));
 
   /**
@@ -112,7 +115,8 @@ final class Enqueuing {
             WHERE queue = n.queue AND revision >= n.floor AND id = n.id AND session + 0 = :session
             OFFSET 0) e)
           DELETE FROM tenure_entry WHERE ctid = ANY (ARRAY (TABLE own))
-            AND (SELECT count(*) FROM own) < cardinality(:queues) AND (%s)"""
+            AND (SELECT count(*) FROM own) < cardinality(:queues) AND (%s)\
+          """
               .formatted(WANTED, Sessions.STATE),
           insertAll(IS_NEW),
           PRESENT,
@@ -130,7 +134,8 @@ final class Enqueuing {
           Entries.LOCK,
           """
           INSERT INTO tenure_withdrawn (session, queue, id)
-          SELECT id, :queue, :id FROM tenure_session WHERE id = :session ON CONFLICT DO NOTHING""",
+          SELECT id, :queue, :id FROM tenure_session WHERE id = :session ON CONFLICT DO NOTHING\
+          """,
           """
           DELETE FROM tenure_entry gone
           WHERE queue = :queue AND revision >= :floor AND id = :id AND session + 0 = :session
@@ -166,9 +171,10 @@ final class Enqueuing {
    */
   private static String insert(String revision, String together, String condition) {
     return """
-        INSERT INTO tenure_entry (queue, revision, id, kind, session, together, payload)
-        SELECT queue, %s, id, kind, :session, %s, payload FROM %s WHERE (%s) AND %s
-        RETURNING queue, revision"""
+    INSERT INTO tenure_entry (queue, revision, id, kind, session, together, payload)
+    SELECT queue, %s, id, kind, :session, %s, payload FROM %s WHERE (%s) AND %s
+    RETURNING queue, revision\
+    """
         .formatted(revision, together, WANTED, Sessions.STATE, condition);
   }
 
@@ -241,14 +247,13 @@ final class Enqueuing {
     List<List<Row>> found = EACH_IF_FREE.run(db, values(session, specs));
     Map<String, Added> added = added(session, specs, found);
     List<Entry> live = live(session, found.get(0));
-    specs.forEach(
-        (queue, spec) -> {
-          if (SingleAttempts.isTaken(Map.of(queue, spec), List::isEmpty, live)) {
-            List<Row> present =
-                found.get(0).stream().filter(row -> row.text(0).equals(queue.path())).toList();
-            added.putIfAbsent(queue.path(), Added.taken(present));
-          }
-        });
+    specs.forEach((queue, spec) -> {
+      if (SingleAttempts.isTaken(Map.of(queue, spec), List::isEmpty, live)) {
+        List<Row> present =
+            found.get(0).stream().filter(row -> row.text(0).equals(queue.path())).toList();
+        added.putIfAbsent(queue.path(), Added.taken(present));
+      }
+    });
     return added;
   }
 
@@ -334,11 +339,10 @@ final class Enqueuing {
         .filter(entry -> entry.queue().equals(queue) && entry.id().equals(spec.id()))
         .filter(entry -> entry.locator().equals(Long.toString(session.id())))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new StoreException(
-                    Outcome.REFUSED,
-                    spec + " in " + queue + " was withdrawn, or belongs to another session"));
+        .orElseThrow(() ->
+            new StoreException(
+                Outcome.REFUSED,
+                spec + " in " + queue + " was withdrawn, or belongs to another session"));
   }
 
   private Enqueued enqueued(Entry own, List<Entry> entries) {

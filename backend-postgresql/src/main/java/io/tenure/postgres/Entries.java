@@ -29,7 +29,8 @@ final class Entries {
   static final String LOCK =
       """
       SELECT pg_advisory_xact_lock(key) FROM (
-        SELECT %s AS key ORDER BY key) keys"""
+        SELECT %s AS key ORDER BY key) keys\
+      """
           .formatted(lockKey("each(:queues)"));
 
   /**
@@ -42,7 +43,8 @@ final class Entries {
   static final String NOTIFY_WAITER =
       """
       (SELECT pg_notify('tenure', gone.revision || ' ' || gone.queue) FROM tenure_entry
-        WHERE queue = gone.queue AND revision > gone.revision LIMIT 1)""";
+        WHERE queue = gone.queue AND revision > gone.revision LIMIT 1)\
+      """;
 
   /**
    * Like {@link #NOTIFY_WAITER}, but if a session removes its own entry from a lock, and the next
@@ -61,13 +63,15 @@ final class Entries {
           THEN (SELECT %s FROM tenure_session WHERE id = heir.session) END,
         'tenure'), gone.revision || ' ' || gone.queue)
       FROM (SELECT kind, session, xmax = '0' AS is_unchanged FROM tenure_entry
-        WHERE queue = gone.queue AND revision > gone.revision ORDER BY revision LIMIT 1) heir)"""
+        WHERE queue = gone.queue AND revision > gone.revision ORDER BY revision LIMIT 1) heir)\
+      """
           .formatted(Notifications.CHANNEL_OF_SESSION);
 
   private static final String ROWS =
       """
-          SELECT queue, revision, id, kind, session, CASE WHEN :payloads THEN payload END
-          FROM tenure_entry WHERE queue = :queue AND revision >= :floor ORDER BY revision""";
+      SELECT queue, revision, id, kind, session, CASE WHEN :payloads THEN payload END
+      FROM tenure_entry WHERE queue = :queue AND revision >= :floor ORDER BY revision\
+      """;
 
   private static final CheckedRead READ = new CheckedRead(ROWS);
   private static final Sql READ_AGAIN = Sql.transaction(Sessions.STATE, ROWS);
@@ -77,7 +81,8 @@ final class Entries {
           """
           SELECT DISTINCT substr(queue, length(:directory) + 2) FROM tenure_entry
           WHERE queue >= :directory || '/' AND queue < :directory || '0'
-            AND strpos(substr(queue, length(:directory) + 2), '/') = 0""");
+            AND strpos(substr(queue, length(:directory) + 2), '/') = 0\
+          """);
 
   /**
    * Deletes entries, but skips a row that a user's transaction has locked. It deletes nothing if
@@ -91,7 +96,8 @@ final class Entries {
         SELECT (SELECT ctid FROM tenure_entry
           WHERE queue = n.queue AND revision = n.revision AND id = n.id FOR UPDATE SKIP LOCKED)
         FROM (SELECT each(:queues) queue, each(:revisions) revision, each(:ids) id) n))
-      RETURNING queue, %s"""
+      RETURNING queue, %s\
+      """
           .formatted(Sessions.STATE, NOTIFY_HEIR);
 
   private static final Sql REMOVE_ALL = Sql.locked(LOCK, DELETE);
@@ -102,7 +108,8 @@ final class Entries {
           DELETE,
           """
           SELECT 1 FROM tenure_entry
-          WHERE (queue, revision, id) = (SELECT each(:queues), each(:revisions), each(:ids))""",
+          WHERE (queue, revision, id) = (SELECT each(:queues), each(:revisions), each(:ids))\
+          """,
           Sessions.STATE);
 
   private static final Sql UPDATE =
@@ -110,7 +117,8 @@ final class Entries {
           """
           UPDATE tenure_entry SET payload = :payload
           WHERE queue = :queue AND revision = :revision AND id = :id
-          RETURNING pg_notify('tenure', revision || ' ' || queue)""",
+          RETURNING pg_notify('tenure', revision || ' ' || queue)\
+          """,
           Sessions.STATE);
 
   /** The result of an attempt to remove an entry. */

@@ -171,15 +171,14 @@ final class Expiry {
     rows.stream().filter(SessionRow::isLate).forEach(row -> settled.remove(row.id()));
     blocking.keySet().removeAll(settled);
     rows.stream().filter(SessionRow::ended).forEach(row -> settled.add(row.id()));
-    enqueues.forEach(
-        (enqueue, late) -> {
-          if (settled.containsAll(late)) {
-            enqueue.complete(true);
-          } else {
-            followed.addAll(late);
-            pollWithin(FAST_POLL_INTERVAL);
-          }
-        });
+    enqueues.forEach((enqueue, late) -> {
+      if (settled.containsAll(late)) {
+        enqueue.complete(true);
+      } else {
+        followed.addAll(late);
+        pollWithin(FAST_POLL_INTERVAL);
+      }
+    });
   }
 
   /**
@@ -191,13 +190,12 @@ final class Expiry {
       attempts =
           attempts
               .thenCompose(previous -> requests.ask(db -> expire(db, dead)))
-              .handle(
-                  (gone, error) -> {
-                    if (error != null) {
-                      log.debug("session {} cannot be ended yet", dead.id(), error);
-                    }
-                    return ending.remove(dead.id());
-                  });
+              .handle((gone, error) -> {
+                if (error != null) {
+                  log.debug("session {} cannot be ended yet", dead.id(), error);
+                }
+                return ending.remove(dead.id());
+              });
     }
   }
 

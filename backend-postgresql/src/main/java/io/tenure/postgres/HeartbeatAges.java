@@ -13,7 +13,8 @@ final class HeartbeatAges {
       new CheckedRead(
           """
           SELECT id, CAST(1000 * extract(epoch FROM clock_timestamp() - renewed) AS bigint)
-          FROM tenure_session WHERE id = ANY (:sessions)""");
+          FROM tenure_session WHERE id = ANY (:sessions)\
+          """);
 
   private HeartbeatAges() {}
 

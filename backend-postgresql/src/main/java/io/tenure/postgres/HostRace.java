@@ -140,11 +140,10 @@ final class HostRace {
     boolean isExpected = client == Client.UNDECIDED || (client == Client.AT_HOME && position == 0);
     CompletableFuture<Answer> answer = new CompletableFuture<>();
     threads
-        .newThread(
-            () -> {
-              answer.complete(isExpected ? askTwice(host) : ask(host));
-              arrivals.release();
-            })
+        .newThread(() -> {
+          answer.complete(isExpected ? askTwice(host) : ask(host));
+          arrivals.release();
+        })
         .start();
     return answer;
   }
@@ -222,11 +221,8 @@ final class HostRace {
     } finally {
       Optional<Primary> kept = winner;
       for (CompletableFuture<Answer> answer : answers) {
-        answer.thenRun(
-            () ->
-                primary(answer)
-                    .filter(it -> !kept.equals(Optional.of(it)))
-                    .ifPresent(HostRace::close));
+        answer.thenRun(() ->
+            primary(answer).filter(it -> !kept.equals(Optional.of(it))).ifPresent(HostRace::close));
       }
     }
   }

@@ -61,14 +61,13 @@ final class KeeperSharing {
       // The turn counts as idempotent only to skip the check that would discard notifications.
       keeper
           .ask((Requests.IdempotentWork<Boolean>) this::turn)
-          .whenComplete(
-              (done, error) -> {
-                if (error == null) {
-                  next();
-                } else {
-                  LATER.execute(this::next);
-                }
-              });
+          .whenComplete((done, error) -> {
+            if (error == null) {
+              next();
+            } else {
+              LATER.execute(this::next);
+            }
+          });
     } else {
       LATER.execute(this::next);
     }

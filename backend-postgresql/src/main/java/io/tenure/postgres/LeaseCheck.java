@@ -40,21 +40,22 @@ final class LeaseCheck {
   private static final String LOCK_ROWS =
       Routing.requirePrimary(
           """
-      SELECT count(*) = max(together), pg_advisory_xact_lock_shared(max(session)),
-        CASE WHEN count(*) > 0 THEN set_config('idle_in_transaction_session_timeout', least(
-          max(substring(encode(payload, 'escape') FROM E'\\nttl=([0-9]+)')::bigint), nullif(1000 *
-            extract(epoch FROM current_setting('idle_in_transaction_session_timeout')::interval),
-            0)::bigint)::text, true) END,
-        CASE WHEN current_setting('client_connection_check_interval', true) = '0'
-          AND version() LIKE '%%linux%%'
-          THEN set_config('client_connection_check_interval', '1000', true) END
-      FROM (SELECT together, session, payload FROM tenure_entry
-        WHERE revision + 0 = ? FOR KEY SHARE) kept;
-      SAVEPOINT tenure_require;
-      SELECT history = %s FROM tenure_session WHERE NOT ended
-        AND id = (SELECT max(session + 0) FROM tenure_entry WHERE revision + 0 = ?);
-      ROLLBACK TO SAVEPOINT tenure_require;
-      RELEASE SAVEPOINT tenure_require"""
+          SELECT count(*) = max(together), pg_advisory_xact_lock_shared(max(session)),
+            CASE WHEN count(*) > 0 THEN set_config('idle_in_transaction_session_timeout', least(
+              max(substring(encode(payload, 'escape') FROM E'\\nttl=([0-9]+)')::bigint), nullif(1000 *
+                extract(epoch FROM current_setting('idle_in_transaction_session_timeout')::interval),
+                0)::bigint)::text, true) END,
+            CASE WHEN current_setting('client_connection_check_interval', true) = '0'
+              AND version() LIKE '%%linux%%'
+              THEN set_config('client_connection_check_interval', '1000', true) END
+          FROM (SELECT together, session, payload FROM tenure_entry
+            WHERE revision + 0 = ? FOR KEY SHARE) kept;
+          SAVEPOINT tenure_require;
+          SELECT history = %s FROM tenure_session WHERE NOT ended
+            AND id = (SELECT max(session + 0) FROM tenure_entry WHERE revision + 0 = ?);
+          ROLLBACK TO SAVEPOINT tenure_require;
+          RELEASE SAVEPOINT tenure_require\
+          """
               .formatted(History.CURRENT));
 
   /** A standby may answer, because {@link #isStoredIn} accepts any connection. */

@@ -26,7 +26,8 @@ final class LiveSessions {
       SELECT n.nspname::text FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
       WHERE c.relname = 'tenure_session' AND c.relkind = 'r' AND c.relpersistence <> 't'
         AND has_schema_privilege(n.oid, 'USAGE') AND has_table_privilege(c.oid, 'SELECT')
-      ORDER BY pg_table_is_visible(c.oid) DESC, 1 LIMIT 10""";
+      ORDER BY pg_table_is_visible(c.oid) DESC, 1 LIMIT 10\
+      """;
 
   private static final String LOCK_NOT_AVAILABLE = "55P03";
 
@@ -35,7 +36,8 @@ final class LiveSessions {
       """
       SELECT set_config('lock_timeout', '200ms', true);
       SELECT FROM tenure_session WHERE NOT ended AND history = %s
-        AND renewed + ttl_millis * interval '1 millisecond' > clock_timestamp() LIMIT 1"""
+        AND renewed + ttl_millis * interval '1 millisecond' > clock_timestamp() LIMIT 1\
+      """
           .formatted(History.CURRENT);
 
   private LiveSessions() {}

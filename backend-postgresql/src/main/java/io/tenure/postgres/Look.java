@@ -36,7 +36,8 @@ record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> ses
         WITH ORDINALITY w (queue, revision, place, own, floor, nth)
       LEFT JOIN LATERAL (SELECT revision, payload FROM tenure_entry
         WHERE queue = w.queue AND revision = w.revision OFFSET 0) e ON true
-      ORDER BY w.nth"""
+      ORDER BY w.nth\
+      """
           .formatted(Sessions.state("s.session", "s.expected"));
 
   private static final String QUEUES =
@@ -45,7 +46,8 @@ record Look(List<Row> entries, Map<Long, List<Row>> queues, List<SessionRow> ses
         w.nth
       FROM unnest(:observed, :payloads) WITH ORDINALITY w (queue, payloads, nth),
         LATERAL (SELECT * FROM tenure_entry WHERE queue = w.queue OFFSET 0) e
-      ORDER BY e.revision""";
+      ORDER BY e.revision\
+      """;
 
   private static final Sql ONLY_ENTRIES = Sql.transaction(ENTRIES);
   private static final CheckedRead EVERYTHING =

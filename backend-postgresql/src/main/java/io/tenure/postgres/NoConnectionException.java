@@ -38,11 +38,10 @@ final class NoConnectionException extends StoreException {
    * caller can return.
    */
   static <T> CompletableFuture<T> endingAcquire(CompletableFuture<T> request) {
-    return request.exceptionallyCompose(
-        error ->
-            failedFuture(
-                Stages.unwrap(error) instanceof NoConnectionException cause && cause.exhausted
-                    ? new StoreException(Outcome.REFUSED, String.valueOf(cause.getMessage()), cause)
-                    : error));
+    return request.exceptionallyCompose(error ->
+        failedFuture(
+            Stages.unwrap(error) instanceof NoConnectionException cause && cause.exhausted
+                ? new StoreException(Outcome.REFUSED, String.valueOf(cause.getMessage()), cause)
+                : error));
   }
 }

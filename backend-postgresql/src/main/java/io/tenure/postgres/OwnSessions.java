@@ -56,21 +56,19 @@ final class OwnSessions {
       Function<Sessions.Key, PostgresSession> factory, Runnable opened) {
     CompletableFuture<PostgresSession> inserted = new CompletableFuture<>();
     CompletableFuture<StoreSession> answer =
-        askKeeper(
-            db -> {
-              PostgresSession session = factory.apply(insert(db));
-              regressed = false;
-              sessions.add(session);
-              opened.run();
-              inserted.complete(session);
-              return session;
-            });
-    answer.whenComplete(
-        (session, error) -> {
-          if (error != null) {
-            inserted.thenAccept(this::abandon);
-          }
+        askKeeper(db -> {
+          PostgresSession session = factory.apply(insert(db));
+          regressed = false;
+          sessions.add(session);
+          opened.run();
+          inserted.complete(session);
+          return session;
         });
+    answer.whenComplete((session, error) -> {
+      if (error != null) {
+        inserted.thenAccept(this::abandon);
+      }
+    });
     return answer;
   }
 

@@ -33,11 +33,10 @@ final class Sweeper {
   void sweepWhile(BooleanSupplier condition) {
     if (condition.getAsBoolean() && isScheduled.compareAndSet(false, true)) {
       sweep();
-      NEXT_SWEEP.execute(
-          () -> {
-            isScheduled.set(false);
-            sweepWhile(condition);
-          });
+      NEXT_SWEEP.execute(() -> {
+        isScheduled.set(false);
+        sweepWhile(condition);
+      });
     }
   }
 

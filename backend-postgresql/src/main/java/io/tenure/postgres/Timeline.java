@@ -29,7 +29,8 @@ record Timeline(long current, OptionalLong recorded, Duration longestTtl) {
               THEN left(pg_walfile_name(pg_current_wal_lsn()), 8) END,
             (SELECT encode(value, 'escape') FROM tenure_cell WHERE key = '.timeline'),
             (SELECT coalesce(max(ttl_millis), 0) FROM tenure_session
-              WHERE NOT ended AND history <> %1$s)"""
+              WHERE NOT ended AND history <> %1$s)\
+          """
               .formatted(History.CURRENT));
 
   private static final Sql RECORD =
@@ -37,7 +38,8 @@ record Timeline(long current, OptionalLong recorded, Duration longestTtl) {
           """
           INSERT INTO tenure_cell (key, value, version)
           SELECT '.timeline', convert_to(:timeline, 'UTF8'), 1 WHERE :history = %s
-          ON CONFLICT (key) DO UPDATE SET value = excluded.value RETURNING version"""
+          ON CONFLICT (key) DO UPDATE SET value = excluded.value RETURNING version\
+          """
               .formatted(History.CURRENT));
 
   /** The SQL states for a function that is forbidden, missing or not supported. */

@@ -33,7 +33,8 @@ final class UnchangedEntries {
           SELECT CASE WHEN (%s) THEN :history || ' ' || count(*) || ' '
             || sum(hashtextextended(queue || ' ' || revision || ' ' || xmin::text, 0)) END
           FROM (SELECT queue, revision, xmin FROM tenure_entry WHERE session = :session OFFSET 0) e
-          WHERE revision <= :newest"""
+          WHERE revision <= :newest\
+          """
               .formatted(Sessions.STATE));
 
   /** The checksum of a session's entries up to a revision, and the watches that read after it. */

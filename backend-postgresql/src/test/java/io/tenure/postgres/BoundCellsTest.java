@@ -82,12 +82,12 @@ class BoundCellsTest extends WithDatabase {
     database.execute(
         """
         INSERT INTO tenure_session (id, client, ttl_millis) VALUES (1, 'dead', 500);
-        INSERT INTO tenure_cell VALUES ('claim', '', 1, 1)""");
+        INSERT INTO tenure_cell VALUES ('claim', '', 1, 1)\
+        """);
 
-    eventually(
-        () ->
-            assertThat(answer(put("claim", Expected.absent())))
-                .isInstanceOf(WriteOutcome.Applied.class));
+    eventually(() ->
+        assertThat(answer(put("claim", Expected.absent())))
+            .isInstanceOf(WriteOutcome.Applied.class));
   }
 
   @Test

@@ -50,12 +50,11 @@ class CellReadsTest extends WithDatabase {
   void threeReadsDoNotWaitForEachOtherEvenAfterFailures() {
     List<CompletableFuture<Map<String, Versioned>>> sent = new CopyOnWriteArrayList<>();
     CellReads cells =
-        new CellReads(
-            keys -> {
-              CompletableFuture<Map<String, Versioned>> outcome = new CompletableFuture<>();
-              sent.add(outcome);
-              return outcome;
-            });
+        new CellReads(keys -> {
+          CompletableFuture<Map<String, Versioned>> outcome = new CompletableFuture<>();
+          sent.add(outcome);
+          return outcome;
+        });
     for (int round = 1; round <= 2; round++) {
       var reads = KEYS.stream().limit(3).map(cells::get).toList();
 
@@ -70,11 +69,10 @@ class CellReadsTest extends WithDatabase {
     List<Integer> sizes = new CopyOnWriteArrayList<>();
     CompletableFuture<Map<String, Versioned>> outcome = new CompletableFuture<>();
     CellReads cells =
-        new CellReads(
-            keys -> {
-              sizes.add(keys.size());
-              return outcome;
-            });
+        new CellReads(keys -> {
+          sizes.add(keys.size());
+          return outcome;
+        });
     var reads = KEYS.stream().map(cells::get).toList();
 
     outcome.complete(Map.of());
@@ -88,11 +86,10 @@ class CellReadsTest extends WithDatabase {
     List<String> sent = new CopyOnWriteArrayList<>();
     CompletableFuture<Map<String, Versioned>> outcome = new CompletableFuture<>();
     CellReads cells =
-        new CellReads(
-            keys -> {
-              sent.addAll(keys);
-              return outcome;
-            });
+        new CellReads(keys -> {
+          sent.addAll(keys);
+          return outcome;
+        });
     var reads = KEYS.stream().map(cells::get).toList();
 
     outcome.completeExceptionally(new StoreException(Outcome.NOT_DONE, "the pool is full"));

@@ -36,7 +36,8 @@ class ClosingTest extends WithDatabase {
         RETURN NULL;
       END $$;
       CREATE TRIGGER pause AFTER DELETE ON tenure_entry FOR EACH ROW EXECUTE FUNCTION pause();
-      SELECT pg_advisory_lock(7)""";
+      SELECT pg_advisory_lock(7)\
+      """;
 
   private static final QueueName Y = new QueueName("default/lock/y");
 

@@ -85,7 +85,8 @@ final class Database implements AutoCloseable {
         CREATE FUNCTION pause() RETURNS trigger LANGUAGE plpgsql
           AS 'BEGIN PERFORM pg_advisory_xact_lock(1, 1); RETURN NULL; END' SET lock_timeout = 0;
         CREATE TRIGGER pause %s EXECUTE FUNCTION pause();
-        SELECT pg_advisory_lock(1, 1)"""
+        SELECT pg_advisory_lock(1, 1)\
+        """
             .formatted(event));
   }
 

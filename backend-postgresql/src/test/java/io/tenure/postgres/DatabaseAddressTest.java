@@ -137,12 +137,10 @@ class DatabaseAddressTest {
   void noParameterThatTheDriverReadsIsRefused() {
     assertThat(Stream.of(PGProperty.values()).map(PGProperty::getName))
         .filteredOn(name -> !name.equals("service"))
-        .allSatisfy(
-            name ->
-                assertThat(
-                        DatabaseAddress.parse("postgresql://db/app?" + name + "=require")
-                            .properties())
-                    .containsKey(name));
+        .allSatisfy(name ->
+            assertThat(
+                    DatabaseAddress.parse("postgresql://db/app?" + name + "=require").properties())
+                .containsKey(name));
   }
 
   @Test

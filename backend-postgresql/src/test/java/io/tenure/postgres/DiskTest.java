@@ -100,7 +100,8 @@ class DiskTest {
         """
         CREATE FUNCTION switch() RETURNS trigger LANGUAGE plpgsql AS
           'BEGIN PERFORM pg_switch_wal(); RETURN NULL; END';
-        CREATE TRIGGER switch AFTER INSERT ON tenure_cell EXECUTE FUNCTION switch()""");
+        CREATE TRIGGER switch AFTER INSERT ON tenure_cell EXECUTE FUNCTION switch()\
+        """);
     fill(next);
     Mutation write = new Mutation("k", Expected.absent(), Optional.of(new byte[1]), false);
     // The part of the log that was written may contain the commit.

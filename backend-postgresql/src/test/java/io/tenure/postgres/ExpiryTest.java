@@ -62,11 +62,12 @@ class ExpiryTest extends WithDatabase {
   private void plantDeadHolder(String renewedIn, Duration ttl) {
     database.execute(
         """
-      INSERT INTO tenure_session (id, client, ttl_millis, renewed)
-        VALUES (nextval('tenure_revision'), 'dead', %d, clock_timestamp() + '%s');
-      INSERT INTO tenure_entry (queue, revision, id, kind, session, together, payload)
-        SELECT 'default/lock/x', nextval('tenure_revision'), repeat('0', 32), 'w', id, 1, ''
-        FROM tenure_session WHERE client = 'dead'"""
+        INSERT INTO tenure_session (id, client, ttl_millis, renewed)
+          VALUES (nextval('tenure_revision'), 'dead', %d, clock_timestamp() + '%s');
+        INSERT INTO tenure_entry (queue, revision, id, kind, session, together, payload)
+          SELECT 'default/lock/x', nextval('tenure_revision'), repeat('0', 32), 'w', id, 1, ''
+          FROM tenure_session WHERE client = 'dead'\
+        """
             .formatted(ttl.toMillis(), renewedIn));
   }
 
@@ -77,7 +78,8 @@ class ExpiryTest extends WithDatabase {
     database.execute(
         """
         INSERT INTO tenure_session (id, client, ttl_millis, renewed)
-        SELECT nextval('tenure_revision'), 'frozen', 1, '2000-01-01' FROM generate_series(1, 5)""");
+        SELECT nextval('tenure_revision'), 'frozen', 1, '2000-01-01' FROM generate_series(1, 5)\
+        """);
     try (Connection frozen = Database.connect(url);
         Statement statement = frozen.createStatement()) {
       frozen.setAutoCommit(false);
@@ -85,14 +87,13 @@ class ExpiryTest extends WithDatabase {
       plantDeadHolder("-1 day");
       CompletableFuture<Lease> successor = patient.client(url).lock("x").acquireAsync();
 
-      eventually(
-          () -> {
-            // Only an AssertionError would be retried.
-            if (blocked() > 1) {
-              throw new IllegalStateException("several connections wait for the frozen sessions");
-            }
-            assertThat(successor).isCompleted();
-          });
+      eventually(() -> {
+        // Only an AssertionError would be retried.
+        if (blocked() > 1) {
+          throw new IllegalStateException("several connections wait for the frozen sessions");
+        }
+        assertThat(successor).isCompleted();
+      });
     }
     database.await(
         "SELECT count(*) = 0 FROM tenure_session WHERE split_part(client, ' ', 1) = 'frozen'");

@@ -132,11 +132,10 @@ class HiddenRestartTest {
     // One read waits in the pooler. The others need new connections, and the pooler's refusal makes
     // the client ask all hosts. Only then does the former primary answer the waiting read.
     console.execute("DISABLE postgres");
-    beforeNextRace.set(
-        () -> {
-          console.execute("ENABLE postgres");
-          console.execute("RESUME postgres");
-        });
+    beforeNextRace.set(() -> {
+      console.execute("ENABLE postgres");
+      console.execute("RESUME postgres");
+    });
     answer(
         CompletableFuture.allOf(
             pooled.cells().getAsync("a"),
@@ -156,12 +155,11 @@ class HiddenRestartTest {
 
     console.execute("DISABLE postgres");
     CompletionStage<Boolean> heldBack = store.change(entry, Optional.of(new byte[1]));
-    beforeNextRace.set(
-        () -> {
-          console.execute("ENABLE postgres");
-          console.execute("RESUME postgres");
-          answer(heldBack);
-        });
+    beforeNextRace.set(() -> {
+      console.execute("ENABLE postgres");
+      console.execute("RESUME postgres");
+      answer(heldBack);
+    });
 
     assertThat(answer(store.get("k"))).isPresent();
   }

@@ -122,7 +122,8 @@ class IdleTrafficTest extends WithDatabase {
         WITH s AS (INSERT INTO tenure_session (id, client, ttl_millis, beats)
           SELECT nextval('tenure_revision'), 'standby', 3600000, n FROM generate_series(1, %d) n
           RETURNING id)
-        INSERT INTO tenure_entry SELECT '%s', id, md5(id::text), 'w', id, 1, '' FROM s"""
+        INSERT INTO tenure_entry SELECT '%s', id, md5(id::text), 'w', id, 1, '' FROM s\
+        """
             .formatted(sessions, queue.path()));
     Entry last = answer(session.enqueue(queue, Patient.entry())).ahead().get(sessions - 1);
     EntryWatch watch =

@@ -231,11 +231,10 @@ class LentConnectionsTest extends WithDatabase {
         PostgresBackend.using(source)
             .open(new ClientSpec("a", patience, patience, patience, patience))) {
       assertThat(List.of(store.openSession(), store.get("k")))
-          .allSatisfy(
-              request ->
-                  assertThat(StoreAnswers.failure(request))
-                      .hasMessageContaining("IllegalStateException: No current connection present")
-                      .returns(Outcome.NOT_DONE, StoreException::outcome));
+          .allSatisfy(request ->
+              assertThat(StoreAnswers.failure(request))
+                  .hasMessageContaining("IllegalStateException: No current connection present")
+                  .returns(Outcome.NOT_DONE, StoreException::outcome));
     }
   }
 
@@ -260,13 +259,12 @@ class LentConnectionsTest extends WithDatabase {
                     Duration.ofSeconds(1),
                     Duration.ofSeconds(1),
                     Duration.ofMillis(100)));
-    eventually(
-        () ->
-            assertThat(failure(store.openSession()))
-                .hasMessageContaining("acquire the lock before the transaction begins")
-                .hasMessageContaining("otherwise the pool cannot reach the database")
-                .isInstanceOfSatisfying(
-                    StoreException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.REFUSED)));
+    eventually(() ->
+        assertThat(failure(store.openSession()))
+            .hasMessageContaining("acquire the lock before the transaction begins")
+            .hasMessageContaining("otherwise the pool cannot reach the database")
+            .isInstanceOfSatisfying(
+                StoreException.class, e -> assertThat(e.outcome()).isEqualTo(Outcome.REFUSED)));
     none.addAll(connections(url));
     store.close();
   }
@@ -345,14 +343,13 @@ class LentConnectionsTest extends WithDatabase {
     DataSource pool = plainPool(connections(url));
     AtomicReference<CountDownLatch> outage = new AtomicReference<>(new CountDownLatch(0));
     DataSource source =
-        DataSources.of(
-            () -> {
-              if (!outage.get().await(1_500, TimeUnit.MILLISECONDS)) {
-                throw new SQLTransientConnectionException(
-                    "request timed out", "08001", new SQLException("Connection refused"));
-              }
-              return pool.getConnection();
-            });
+        DataSources.of(() -> {
+          if (!outage.get().await(1_500, TimeUnit.MILLISECONDS)) {
+            throw new SQLTransientConnectionException(
+                "request timed out", "08001", new SQLException("Connection refused"));
+          }
+          return pool.getConnection();
+        });
     CoordinationClient client = hastyClient(source);
     if (hasSession) {
       client.lock("first").acquire();

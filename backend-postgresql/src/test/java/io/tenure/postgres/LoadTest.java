@@ -135,7 +135,8 @@ class LoadTest extends WithDatabase {
           """
           INSERT INTO tenure_entry SELECT 'default/lock/x', nextval('tenure_revision'), md5(n::text), 'w', id, 1, ''
             FROM tenure_session, generate_series(1, 100000) n;
-          DELETE FROM tenure_entry""");
+          DELETE FROM tenure_entry\
+          """);
       database.reconnect();
       database.await(
           "SELECT n_tup_del >= 100000 FROM pg_stat_user_tables WHERE relname = 'tenure_entry'");
@@ -208,17 +209,16 @@ class LoadTest extends WithDatabase {
   }
 
   private DataSource counting(AtomicInteger statements) {
-    return DataSources.of(
-        () -> {
-          Connection real = Database.connect(url);
-          return DataSources.proxy(
-              Connection.class,
-              (connection, method, arguments) -> {
-                if (method.getName().endsWith("Statement")) {
-                  statements.incrementAndGet();
-                }
-                return DataSources.forward(real, method, arguments);
-              });
-        });
+    return DataSources.of(() -> {
+      Connection real = Database.connect(url);
+      return DataSources.proxy(
+          Connection.class,
+          (connection, method, arguments) -> {
+            if (method.getName().endsWith("Statement")) {
+              statements.incrementAndGet();
+            }
+            return DataSources.forward(real, method, arguments);
+          });
+    });
   }
 }

@@ -97,10 +97,9 @@ class NewTimelineTest extends WithDatabase {
     database.execute("INSERT INTO tenure_session VALUES (1, 'former', 3600000, 'started 1/a/1')");
     CoordinationClient client = clientWithTtl(Duration.ofSeconds(2));
     CompletableFuture<Lease> waiting = client.lock("x").acquireAsync();
-    eventually(
-        () ->
-            assertThat(client.health().problems())
-                .anySatisfy(it -> assertThat(it).contains("a TTL of 3600 s", "tenure_session")));
+    eventually(() ->
+        assertThat(client.health().problems())
+            .anySatisfy(it -> assertThat(it).contains("a TTL of 3600 s", "tenure_session")));
     throughout(Duration.ofSeconds(4), () -> assertThat(waiting).isNotDone());
 
     database.execute("DELETE FROM tenure_session WHERE id = 1");

@@ -41,18 +41,18 @@ class OrderTest {
               VALUES (nextval('tenure_revision'), 'older', 600000);
             INSERT INTO tenure_entry (queue, revision, id, kind, session, together, payload)
               SELECT 'default/lock/x', nextval('tenure_revision'), repeat('0', 32), 'w', id, 1, ''
-              FROM tenure_session WHERE client = 'older'""");
+              FROM tenure_session WHERE client = 'older'\
+            """);
       }
       CompletableFuture<Lease> younger = client.lock("x").acquireAsync();
-      eventually(
-          () ->
-              assertThat(
-                      younger.isDone()
-                          || database.number(
-                                  "SELECT count(*) FROM pg_locks"
-                                      + " WHERE locktype = 'advisory' AND NOT granted")
-                              == 1)
-                  .isTrue());
+      eventually(() ->
+          assertThat(
+                  younger.isDone()
+                      || database.number(
+                              "SELECT count(*) FROM pg_locks"
+                                  + " WHERE locktype = 'advisory' AND NOT granted")
+                          == 1)
+              .isTrue());
       older.commit();
 
       throughout(Duration.ofMillis(500), () -> assertThat(younger).isNotDone());

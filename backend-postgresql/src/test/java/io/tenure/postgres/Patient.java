@@ -45,12 +45,11 @@ final class Patient implements AutoCloseable {
 
   CoordinationClient client(ClientBuilder builder) {
     CoordinationClient client = builder.candidate("c" + clients.size()).build();
-    client.onEvent(
-        event -> {
-          if (event instanceof CoordinationEvent.Retrying) {
-            retries.add(event);
-          }
-        });
+    client.onEvent(event -> {
+      if (event instanceof CoordinationEvent.Retrying) {
+        retries.add(event);
+      }
+    });
     clients.add(client);
     return client;
   }

@@ -211,9 +211,8 @@ class PgpoolTest {
   @Test
   void anEnqueueWhoseLockWentElsewhereOvertakesNoOther() {
     DataSource withoutLocks =
-        DataSources.of(
-            () ->
-                rewriting(primary.url(), sql -> sql.replace("pg_advisory_xact_lock(key)", "key")));
+        DataSources.of(() ->
+            rewriting(primary.url(), sql -> sql.replace("pg_advisory_xact_lock(key)", "key")));
     StoreSession session = answer(patient.store(PostgresBackend.using(withoutLocks)).openSession());
     try (Database other = new Database(primary.url())) {
       other.execute("BEGIN");

@@ -117,7 +117,8 @@ class PostgresFixture implements BackendFixture {
         """
         SELECT pg_snapshot_xmax(now)::text::bigint - (SELECT count(*) FROM pg_snapshot_xip(now))
           - (SELECT count(*) FROM heartbeat)
-        FROM pg_current_snapshot() now""");
+        FROM pg_current_snapshot() now\
+        """);
   }
 
   @Override
@@ -138,7 +139,8 @@ class PostgresFixture implements BackendFixture {
             SELECT name FROM (
               SELECT queue || '/' || kind || '.' || id AS name FROM tenure_entry
               UNION ALL SELECT key FROM tenure_cell) names
-            WHERE starts_with(name, :path || '/')""",
+            WHERE starts_with(name, :path || '/')\
+            """,
             Map.of("path", path))
         .stream()
         .map(row -> row.text(0))
@@ -150,7 +152,8 @@ class PostgresFixture implements BackendFixture {
     database.query(
         """
         INSERT INTO tenure_entry (queue, revision, id, kind, together, payload)
-        VALUES (:queue, nextval('tenure_revision'), :name, '', 1, :payload) RETURNING 1""",
+        VALUES (:queue, nextval('tenure_revision'), :name, '', 1, :payload) RETURNING 1\
+        """,
         Map.of("queue", queue.path(), "name", name, "payload", bytes));
   }
 

@@ -41,10 +41,9 @@ class PromotionTest {
   /** The first refusal may rest on an earlier poll, so this asks twice. */
   private static void assertWaits(StoreSession session) {
     for (int i = 0; i < 2; i++) {
-      eventually(
-          () ->
-              assertThat(failure(session.enqueue(Y, Patient.entry())))
-                  .hasMessage(PromotionWait.REASON));
+      eventually(() ->
+          assertThat(failure(session.enqueue(Y, Patient.entry())))
+              .hasMessage(PromotionWait.REASON));
     }
   }
 

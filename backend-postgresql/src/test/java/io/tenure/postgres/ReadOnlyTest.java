@@ -82,11 +82,10 @@ class ReadOnlyTest extends WithDatabase {
                   session.write(Optional.empty(), List.of(cell)),
                   store.openSession(),
                   store.read(X, Detail.NAMES)))
-          .allSatisfy(
-              request -> {
-                assertThat(failure(request)).hasMessageContaining(REFUSAL);
-                assertThat(outcome(request)).isEqualTo(Outcome.NOT_DONE);
-              });
+          .allSatisfy(request -> {
+            assertThat(failure(request)).hasMessageContaining(REFUSAL);
+            assertThat(outcome(request)).isEqualTo(Outcome.NOT_DONE);
+          });
       assertThat(admin.number("SELECT count(*) FROM tenure_entry")).isOne();
       assertThat(admin.number(Database.COUNT_CELLS)).isZero();
       assertThat(admin.number("SELECT count(*) FROM tenure_session")).isOne();
@@ -109,10 +108,9 @@ class ReadOnlyTest extends WithDatabase {
         patient.client(PostgresBackend.builder(address).checkEvery(Duration.ofMillis(100)).build());
     Lease lease = client.lock("x").acquire();
     setDefault(ON);
-    eventually(
-        () ->
-            assertThat(client.health().problems())
-                .anyMatch(it -> it.contains("cannot be renewed") && it.contains("read-only")));
+    eventually(() ->
+        assertThat(client.health().problems())
+            .anyMatch(it -> it.contains("cannot be renewed") && it.contains("read-only")));
 
     setDefault(OFF);
     database.awaitHeartbeat();
@@ -195,15 +193,14 @@ class ReadOnlyTest extends WithDatabase {
     CoordinationClient client =
         patient.client(
             PostgresBackend.using(
-                DataSources.of(
-                    () -> {
-                      Connection connection =
-                          Database.connect(readOnly.get() && atLogin ? url + option : url);
-                      if (readOnly.get() && !atLogin) {
-                        Database.db(connection).execute("SET " + ON);
-                      }
-                      return connection;
-                    })));
+                DataSources.of(() -> {
+                  Connection connection =
+                      Database.connect(readOnly.get() && atLogin ? url + option : url);
+                  if (readOnly.get() && !atLogin) {
+                    Database.db(connection).execute("SET " + ON);
+                  }
+                  return connection;
+                })));
     client.lock("x").acquire();
     readOnly.set(true);
     assertThat(answer(client.lock("y").acquireAsync()).isHeld()).isTrue();
@@ -247,7 +244,8 @@ class ReadOnlyTest extends WithDatabase {
     database.execute(
         """
         INSERT INTO tenure_session (id, client, ttl_millis) VALUES (1, 'dead', 100);
-        INSERT INTO tenure_entry VALUES ('default/lock/x', 2, '%s', 'w', 1, 1, '')"""
+        INSERT INTO tenure_entry VALUES ('default/lock/x', 2, '%s', 'w', 1, 1, '')\
+        """
             .formatted(Patient.entry().id()));
     setDefault(ON);
     AtomicInteger seen = new AtomicInteger();

@@ -203,12 +203,11 @@ class RequiredLeaseTest extends WithDatabase {
     for (int i = 0; i < 4; i++) {
       Lease lease = leases.take();
       backend.require(transaction, lease);
-      assertThatThrownBy(
-              () ->
-                  database.execute(
-                      "SELECT FROM tenure_entry WHERE revision = "
-                          + lease.token().revision()
-                          + " FOR UPDATE NOWAIT"))
+      assertThatThrownBy(() ->
+              database.execute(
+                  "SELECT FROM tenure_entry WHERE revision = "
+                      + lease.token().revision()
+                      + " FOR UPDATE NOWAIT"))
           .hasStackTraceContaining("could not obtain lock");
     }
   }

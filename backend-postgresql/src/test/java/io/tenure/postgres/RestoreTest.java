@@ -93,12 +93,10 @@ class RestoreTest {
   /** Returns empty if the session continues. The first heartbeat finds its connection dead. */
   private static Optional<Outcome> fate(StoreSession session) {
     AtomicReference<Optional<Outcome>> fate = new AtomicReference<>();
-    eventually(
-        () -> {
-          fate.set(answer(session.heartbeat().handle((ttl, error) -> outcomeOf(error))));
-          assertThat(fate.get())
-              .isNotIn(Optional.of(Outcome.UNKNOWN), Optional.of(Outcome.NOT_DONE));
-        });
+    eventually(() -> {
+      fate.set(answer(session.heartbeat().handle((ttl, error) -> outcomeOf(error))));
+      assertThat(fate.get()).isNotIn(Optional.of(Outcome.UNKNOWN), Optional.of(Outcome.NOT_DONE));
+    });
     return fate.get();
   }
 
@@ -136,16 +134,11 @@ class RestoreTest {
         answer(answer(idle.store.openSession()).enqueue(X, Patient.entry())).self().revision();
     snapshot.restore();
 
-    waiters.forEach(
-        (write, waiter) ->
-            assertThat(fate(waiter.session))
-                .as("after %s", write)
-                .contains(Outcome.STORE_REGRESSED));
+    waiters.forEach((write, waiter) ->
+        assertThat(fate(waiter.session)).as("after %s", write).contains(Outcome.STORE_REGRESSED));
     assertThat(fate(idle.session)).isEmpty();
-    eventually(
-        () ->
-            assertThat(idle.session.enqueue(X, Patient.entry()))
-                .succeedsWithin(Duration.ofMinutes(1)));
+    eventually(() ->
+        assertThat(idle.session.enqueue(X, Patient.entry())).succeedsWithin(Duration.ofMinutes(1)));
     assertThat(answer(idle.session.enqueue(X, Patient.entry())).self().revision())
         .isGreaterThan(lost);
   }

@@ -26,12 +26,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SchemaTest extends WithDatabase {
   /** Connections that somebody has pointed at a schema, as a pool or a tenant's request does. */
   private DataSource pointedAt(String schema, String address) {
-    return DataSources.of(
-        () -> {
-          Connection connection = Database.connect(address);
-          connection.setSchema(schema);
-          return connection;
-        });
+    return DataSources.of(() -> {
+      Connection connection = Database.connect(address);
+      connection.setSchema(schema);
+      return connection;
+    });
   }
 
   private CoordinationClient replica(String schema) {

@@ -72,7 +72,8 @@ class SequenceTest extends WithDatabase {
         BEGIN
           ASSERT setval(name, nextval(name) + 999000) < value, 'the sequence would move back';
           RETURN setval(name, value);
-        END $$ LANGUAGE plpgsql""");
+        END $$ LANGUAGE plpgsql\
+        """);
     long before = database.number(NOW);
     setSequence(before - behindMicros);
     database.execute(History.CATCH_UP.replace("setval(", "stalled_setval("));

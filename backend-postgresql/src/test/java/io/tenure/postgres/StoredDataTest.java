@@ -47,17 +47,17 @@ class StoredDataTest extends StoredDataContract {
                 || CASE WHEN together > 1 THEN '?of=' || together ELSE '' END,
                 session::text, payload, revision FROM tenure_entry
               UNION ALL SELECT key, session::text, value, version FROM tenure_cell
-                WHERE key <> '.timeline' ORDER BY 4, 1""",
+                WHERE key <> '.timeline' ORDER BY 4, 1\
+              """,
               Map.of())
           .stream()
-          .map(
-              row ->
-                  new StoredKey(
-                      row.text(0),
-                      row.has(1) ? Optional.of(row.text(1)) : Optional.empty(),
-                      row.bytes(2),
-                      row.number(3),
-                      row.number(3)))
+          .map(row ->
+              new StoredKey(
+                  row.text(0),
+                  row.has(1) ? Optional.of(row.text(1)) : Optional.empty(),
+                  row.bytes(2),
+                  row.number(3),
+                  row.number(3)))
           .toList();
     }
 
@@ -78,7 +78,8 @@ class StoredDataTest extends StoredDataContract {
             """
             INSERT INTO tenure_entry (queue, revision, id, kind, session, together, payload)
             VALUES (:queue, nextval('tenure_revision'), :id, :kind, :session, :of, :payload)
-            RETURNING 1""",
+            RETURNING 1\
+            """,
             Map.of(
                 "queue", entry.group("queue"),
                 "id", entry.group("id"),
@@ -90,7 +91,8 @@ class StoredDataTest extends StoredDataContract {
         database.query(
             """
             INSERT INTO tenure_cell (key, value, version, session)
-            VALUES (:key, :value, nextval('tenure_revision'), nullif(:session, 0)) RETURNING 1""",
+            VALUES (:key, :value, nextval('tenure_revision'), nullif(:session, 0)) RETURNING 1\
+            """,
             Map.of("key", key.key(), "value", key.value(), "session", session));
       }
     }

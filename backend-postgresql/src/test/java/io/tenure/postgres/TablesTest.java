@@ -72,7 +72,8 @@ class TablesTest extends WithDatabase {
           """
           CREATE ROLE reader LOGIN;
           GRANT SELECT ON ALL TABLES IN SCHEMA public TO reader;
-          REVOKE EXECUTE ON FUNCTION pg_postmaster_start_time FROM PUBLIC""");
+          REVOKE EXECUTE ON FUNCTION pg_postmaster_start_time FROM PUBLIC\
+          """);
 
       assertThat(reader.cells().get("k")).isPresent();
     }

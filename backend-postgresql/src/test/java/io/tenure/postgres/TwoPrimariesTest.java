@@ -117,13 +117,12 @@ class TwoPrimariesTest extends WithDatabase {
 
   private static void awaitBothNamed(
       CoordinationClient client, StoreServer used, StoreServer other) {
-    eventually(
-        () ->
-            assertThat(secondPrimaries(client))
-                .singleElement()
-                .asString()
-                .contains(other.address())
-                .endsWith("This client uses " + used.address()));
+    eventually(() ->
+        assertThat(secondPrimaries(client))
+            .singleElement()
+            .asString()
+            .contains(other.address())
+            .endsWith("This client uses " + used.address()));
   }
 
   @Test

@@ -79,12 +79,11 @@ final class ServerCheck {
     }
     return maxLag(connection, deadline)
         .filter(lag -> lag.plus(LAG_DETECTION).compareTo(timeout) > 0)
-        .map(
-            lag ->
-                ("has a min-replicas-max-lag of %d s, so it may accept writes after a failover for"
-                        + " longer than the quarantine allows, and two clients could hold the same"
-                        + " lock: set oldPrimaryTimeout to at least %d s, or lower the lag")
-                    .formatted(lag.toSeconds(), lag.plus(LAG_DETECTION).toSeconds()));
+        .map(lag ->
+            ("has a min-replicas-max-lag of %d s, so it may accept writes after a failover for"
+                    + " longer than the quarantine allows, and two clients could hold the same"
+                    + " lock: set oldPrimaryTimeout to at least %d s, or lower the lag")
+                .formatted(lag.toSeconds(), lag.plus(LAG_DETECTION).toSeconds()));
   }
 
   /**

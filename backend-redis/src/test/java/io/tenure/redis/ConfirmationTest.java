@@ -95,7 +95,8 @@ class ConfirmationTest {
             """
             sentinel monitor main 127.0.0.1 %d 2
             sentinel down-after-milliseconds main 86400000
-            %s"""
+            %s\
+            """
                 .formatted(primary.port(), more))
         .start();
   }

@@ -65,12 +65,11 @@ class ConnectionsTest {
       run(server, "ACL", "SETUSER", "app", "resetpass", ">new");
 
       CompletableFuture<String> second =
-          primary.send(
-              (onlyConnection, deadline) -> {
-                CompletableFuture<String> overlapping = onNewThread(() -> ping(primary));
-                eventually(() -> assertThat(run(server, "ACL", "LOG")).contains("auth"));
-                return overlapping;
-              });
+          primary.send((onlyConnection, deadline) -> {
+            CompletableFuture<String> overlapping = onNewThread(() -> ping(primary));
+            eventually(() -> assertThat(run(server, "ACL", "LOG")).contains("auth"));
+            return overlapping;
+          });
 
       assertThat(second).succeedsWithin(Eventually.BOUND).isEqualTo("PONG");
       run(server, "CLIENT", "KILL", "USER", "app");
@@ -88,12 +87,9 @@ class ConnectionsTest {
           new Primary(new PrimaryFinder(settings), Eventually.BOUND.multipliedBy(2))) {
         address.moveTo(next);
 
-        primary.send(
-            (onlyConnection, deadline) ->
-                assertThat(
-                        onNewThread(
-                            () -> assertFails(Outcome.STORE_REGRESSED, () -> ping(primary))))
-                    .succeedsWithin(Eventually.BOUND));
+        primary.send((onlyConnection, deadline) ->
+            assertThat(onNewThread(() -> assertFails(Outcome.STORE_REGRESSED, () -> ping(primary))))
+                .succeedsWithin(Eventually.BOUND));
       }
     }
   }

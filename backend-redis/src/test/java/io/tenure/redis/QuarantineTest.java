@@ -52,11 +52,10 @@ class QuarantineTest {
   void aClientThatHasNeverLockedSitsOutTheQuarantine() {
     try (StoreServer server = volatileServer().start();
         CoordinationClient unused = client(server)) {
-      eventually(
-          () -> {
-            assertThat(run(server, "EXISTS", "{tenure}:layout")).isEqualTo("1");
-            assertThat(run(server, "GET", "{tenure}:layout")).doesNotContain("pauseMillis");
-          });
+      eventually(() -> {
+        assertThat(run(server, "EXISTS", "{tenure}:layout")).isEqualTo("1");
+        assertThat(run(server, "GET", "{tenure}:layout")).doesNotContain("pauseMillis");
+      });
 
       answer(unused.lock("x").acquireAsync()).close();
     }

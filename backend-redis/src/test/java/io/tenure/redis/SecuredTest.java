@@ -162,11 +162,9 @@ class SecuredTest {
       String otherName = "rediss://localhost:" + server.port();
       assertFails(Outcome.REFUSED, () -> openWithTls(otherName, certificates.context(true)))
           .hasMessageContaining("No name matching localhost");
-      Eventually.eventually(
-          () ->
-              assertFails(
-                      Outcome.REFUSED, () -> openWithTls(server.url(), certificates.context(false)))
-                  .hasMessageContaining("client certificate"));
+      Eventually.eventually(() ->
+          assertFails(Outcome.REFUSED, () -> openWithTls(server.url(), certificates.context(false)))
+              .hasMessageContaining("client certificate"));
 
       String address =
           server.url()

@@ -58,15 +58,14 @@ final class CatchUp {
     CompletableFuture<?> earlier = begun;
     return listener ->
         CompletableFuture.allOf(earlier, closeGap())
-            .whenComplete(
-                (caughtUp, error) -> {
-                  if (error == null) {
-                    listener.deleted();
-                  } else {
-                    listener.failed(
-                        ErrorMapper.explain(ErrorMapper.Request.READ, "watch an entry", error));
-                  }
-                });
+            .whenComplete((caughtUp, error) -> {
+              if (error == null) {
+                listener.deleted();
+              } else {
+                listener.failed(
+                    ErrorMapper.explain(ErrorMapper.Request.READ, "watch an entry", error));
+              }
+            });
   }
 
   private synchronized CompletableFuture<?> closeGap() {

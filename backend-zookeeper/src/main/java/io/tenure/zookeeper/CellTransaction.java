@@ -116,12 +116,11 @@ final class CellTransaction {
   private void delete(String path, CellContent content) {
     content
         .incarnation()
-        .ifPresent(
-            incarnation -> {
-              String marker = Paths.marker(path, incarnation);
-              add(Step.MARKER, incarnation, Op.delete(marker, -1), NOTHING);
-              dropped.add(marker);
-            });
+        .ifPresent(incarnation -> {
+          String marker = Paths.marker(path, incarnation);
+          add(Step.MARKER, incarnation, Op.delete(marker, -1), NOTHING);
+          dropped.add(marker);
+        });
     add(Step.CELL, "", Op.delete(path, content.dataVersion()), NOTHING);
   }
 
@@ -163,11 +162,10 @@ final class CellTransaction {
               + " bytes of keys and values, but this one has "
               + bytes);
     }
-    return sessionNodes.unlessClosed(
-        () -> {
-          sessionNodes.sendingCells(boundByMarker);
-          return handle.multi(ops);
-        });
+    return sessionNodes.unlessClosed(() -> {
+      sessionNodes.sendingCells(boundByMarker);
+      return handle.multi(ops);
+    });
   }
 
   /** Returns the id of an applied transaction, if it wrote anything. */

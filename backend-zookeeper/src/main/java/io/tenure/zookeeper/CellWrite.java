@@ -57,10 +57,9 @@ final class CellWrite {
 
   CompletableFuture<WriteOutcome> run() {
     return attempt(1)
-        .exceptionally(
-            error -> {
-              throw ErrorMapper.explain(Request.CELL, "write " + writes.get(0).key(), error);
-            });
+        .exceptionally(error -> {
+          throw ErrorMapper.explain(Request.CELL, "write " + writes.get(0).key(), error);
+        });
   }
 
   private CompletableFuture<WriteOutcome> attempt(int attempt) {
@@ -70,13 +69,12 @@ final class CellWrite {
               Outcome.NOT_DONE, "concurrent writes keep changing " + writes.get(0).key()));
     }
     return contents(attempt)
-        .thenCompose(
-            contents -> {
-              Optional<WriteOutcome> mismatch = firstMismatch(contents);
-              return mismatch.isPresent()
-                  ? CompletableFuture.completedFuture(mismatch.get())
-                  : send(contents, attempt);
-            });
+        .thenCompose(contents -> {
+          Optional<WriteOutcome> mismatch = firstMismatch(contents);
+          return mismatch.isPresent()
+              ? CompletableFuture.completedFuture(mismatch.get())
+              : send(contents, attempt);
+        });
   }
 
   private CompletableFuture<List<Optional<CellContent>>> contents(int attempt) {
@@ -90,18 +88,14 @@ final class CellWrite {
               : cells.content(handle, write.key()).thenApply(this::knownMarkers));
     }
     return Futures.all(reads)
-        .exceptionally(
-            error -> {
-              throw ErrorMapper.explain(reading, "read " + writes.get(0).key(), error);
-            });
+        .exceptionally(error -> {
+          throw ErrorMapper.explain(reading, "read " + writes.get(0).key(), error);
+        });
   }
 
   private Optional<CellContent> knownMarkers(Optional<CellContent> content) {
-    return content.map(
-        is ->
-            is.incarnation().filter(missingMarkers::contains).isPresent()
-                ? is.withoutMarker()
-                : is);
+    return content.map(is ->
+        is.incarnation().filter(missingMarkers::contains).isPresent() ? is.withoutMarker() : is);
   }
 
   private Optional<WriteOutcome> firstMismatch(List<Optional<CellContent>> contents) {
@@ -126,16 +120,15 @@ final class CellWrite {
     CompletableFuture<Optional<Throwable>> parents = ensureParents(contents);
     return transaction
         .send()
-        .thenCompose(
-            results -> {
-              Optional<CellTransaction.Failure> failure = transaction.failure(results);
-              if (failure.isEmpty()) {
-                transaction.applied();
-                return CompletableFuture.completedFuture(applied(CellTransaction.zxid(results)));
-              }
-              transaction.notApplied();
-              return parents.thenCompose(refusal -> failed(failure.get(), refusal, attempt));
-            });
+        .thenCompose(results -> {
+          Optional<CellTransaction.Failure> failure = transaction.failure(results);
+          if (failure.isEmpty()) {
+            transaction.applied();
+            return CompletableFuture.completedFuture(applied(CellTransaction.zxid(results)));
+          }
+          transaction.notApplied();
+          return parents.thenCompose(refusal -> failed(failure.get(), refusal, attempt));
+        });
   }
 
   private CompletableFuture<Optional<Throwable>> ensureParents(

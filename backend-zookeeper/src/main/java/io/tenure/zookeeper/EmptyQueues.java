@@ -110,13 +110,12 @@ final class EmptyQueues {
     if (!scheduled && !leftAtNanos.isEmpty()) {
       scheduled = true;
       after(1)
-          .execute(
-              () -> {
-                synchronized (this) {
-                  scheduled = false;
-                }
-                deleteDue();
-              });
+          .execute(() -> {
+            synchronized (this) {
+              scheduled = false;
+            }
+            deleteDue();
+          });
     }
   }
 
@@ -173,17 +172,16 @@ final class EmptyQueues {
     parents.forgetOnly(path);
     return handle
         .deleteWithoutTimeout(path)
-        .handle(
-            (done, error) -> {
-              if (error != null) {
-                log.debug("the queue {} was not deleted: {}", path, error.toString());
-              }
-              // The remaining entry may be this client's, whose removal leads to another attempt.
-              if (error == null || !ErrorMapper.is(error, Code.NOTEMPTY)) {
-                forget(path);
-              }
-              return true;
-            });
+        .handle((done, error) -> {
+          if (error != null) {
+            log.debug("the queue {} was not deleted: {}", path, error.toString());
+          }
+          // The remaining entry may be this client's, whose removal leads to another attempt.
+          if (error == null || !ErrorMapper.is(error, Code.NOTEMPTY)) {
+            forget(path);
+          }
+          return true;
+        });
   }
 
   /** Deletions are not sent from a callback, in which ZooKeeper's client may hold its own lock. */

@@ -48,13 +48,12 @@ final class ErrorMapper {
   static <T> CompletableFuture<Optional<T>> unlessMissing(CompletableFuture<T> answer) {
     return answer
         .thenApply(Optional::of)
-        .exceptionally(
-            error -> {
-              if (is(error, Code.NONODE)) {
-                return Optional.empty();
-              }
-              throw new CompletionException(Stages.unwrap(error));
-            });
+        .exceptionally(error -> {
+          if (is(error, Code.NONODE)) {
+            return Optional.empty();
+          }
+          throw new CompletionException(Stages.unwrap(error));
+        });
   }
 
   /** Maps a failure; a {@link StoreException} is returned unchanged. */

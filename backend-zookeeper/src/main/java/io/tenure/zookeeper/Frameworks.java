@@ -96,12 +96,11 @@ final class Frameworks {
 
   /** Nothing waits for the others, because their servers may be silent, and they own no nodes. */
   private void closeOthers() {
-    started.forEach(
-        (other, framework) -> {
-          if (!other.equals(source)) {
-            other.close(framework, new CompletableFuture<>());
-          }
-        });
+    started.forEach((other, framework) -> {
+      if (!other.equals(source)) {
+        other.close(framework, new CompletableFuture<>());
+      }
+    });
     started.keySet().retainAll(Set.of(source));
   }
 

@@ -90,15 +90,14 @@ final class Handle {
   }
 
   CompletableFuture<Created> create(String path, byte[] data, List<ACL> acl, CreateMode mode) {
-    return call(
-        reply ->
-            zk.create(
-                path,
-                data,
-                acl,
-                mode,
-                (rc, on, ctx, name, stat) -> settle(reply, rc, on, new Created(name, stat)),
-                null));
+    return call(reply ->
+        zk.create(
+            path,
+            data,
+            acl,
+            mode,
+            (rc, on, ctx, name, stat) -> settle(reply, rc, on, new Created(name, stat)),
+            null));
   }
 
   CompletableFuture<?> delete(String path, int version) {
@@ -114,44 +113,37 @@ final class Handle {
   }
 
   CompletableFuture<Stat> setData(String path, byte[] data) {
-    return call(
-        reply ->
-            zk.setData(path, data, -1, (rc, on, ctx, stat) -> settle(reply, rc, on, stat), null));
+    return call(reply ->
+        zk.setData(path, data, -1, (rc, on, ctx, stat) -> settle(reply, rc, on, stat), null));
   }
 
   CompletableFuture<Stat> stat(String path, @Nullable Watcher watcher) {
-    return call(
-        reply ->
-            zk.exists(
-                path,
-                arrivals.counting(watcher),
-                (rc, on, ctx, stat) -> settle(reply, rc, on, stat),
-                null));
+    return call(reply ->
+        zk.exists(
+            path,
+            arrivals.counting(watcher),
+            (rc, on, ctx, stat) -> settle(reply, rc, on, stat),
+            null));
   }
 
   CompletableFuture<Content> data(String path, @Nullable Watcher watcher) {
-    return call(
-        reply ->
-            zk.getData(
-                path,
-                arrivals.counting(watcher),
-                (rc, on, ctx, data, stat) ->
-                    settle(
-                        reply,
-                        rc,
-                        on,
-                        new Content(requireNonNullElseGet(data, () -> NOTHING), stat)),
-                null));
+    return call(reply ->
+        zk.getData(
+            path,
+            arrivals.counting(watcher),
+            (rc, on, ctx, data, stat) ->
+                settle(
+                    reply, rc, on, new Content(requireNonNullElseGet(data, () -> NOTHING), stat)),
+            null));
   }
 
   CompletableFuture<Children> children(String path, @Nullable Watcher watcher) {
-    return call(
-        reply ->
-            zk.getChildren(
-                path,
-                arrivals.counting(watcher),
-                (rc, on, ctx, names, stat) -> settle(reply, rc, on, new Children(names, stat)),
-                null));
+    return call(reply ->
+        zk.getChildren(
+            path,
+            arrivals.counting(watcher),
+            (rc, on, ctx, names, stat) -> settle(reply, rc, on, new Children(names, stat)),
+            null));
   }
 
   /** Lists the ephemeral nodes of this session. Needs ZooKeeper 3.6 or newer. */
@@ -171,15 +163,14 @@ final class Handle {
    *     first result with a specific error code is the cause
    */
   CompletableFuture<List<OpResult>> multi(List<Op> ops) {
-    return call(
-        reply ->
-            zk.multi(
-                ops,
-                (rc, on, ctx, results) -> {
-                  boolean answered = results != null && !results.isEmpty();
-                  settle(reply, answered ? Code.OK.intValue() : rc, on, results);
-                },
-                null));
+    return call(reply ->
+        zk.multi(
+            ops,
+            (rc, on, ctx, results) -> {
+              boolean answered = results != null && !results.isEmpty();
+              settle(reply, answered ? Code.OK.intValue() : rc, on, results);
+            },
+            null));
   }
 
   /**
@@ -187,10 +178,8 @@ final class Handle {
    * client cannot remove just one of several watchers.
    */
   CompletableFuture<?> removeWatches(String path, WatcherType type) {
-    return call(
-        reply ->
-            zk.removeAllWatches(
-                path, type, true, (rc, on, ctx) -> settle(reply, rc, on, true), null));
+    return call(reply ->
+        zk.removeAllWatches(path, type, true, (rc, on, ctx) -> settle(reply, rc, on, true), null));
   }
 
   private <T> CompletableFuture<T> call(Consumer<CompletableFuture<T>> send) {

@@ -62,16 +62,15 @@ final class NodeCleanup {
     connected
         .thenCompose(
             now -> Futures.all(left.stream().map(leftover -> tryDelete(leftover, now)).toList()))
-        .whenComplete(
-            (all, error) -> {
-              if (error == null) {
-                retryLater(all.stream().flatMap(Optional::stream).toList());
-              } else if (isRefused(error)) {
-                done.completeExceptionally(Stages.unwrap(error));
-              } else {
-                retryLater(left);
-              }
-            });
+        .whenComplete((all, error) -> {
+          if (error == null) {
+            retryLater(all.stream().flatMap(Optional::stream).toList());
+          } else if (isRefused(error)) {
+            done.completeExceptionally(Stages.unwrap(error));
+          } else {
+            retryLater(left);
+          }
+        });
   }
 
   private static boolean isRefused(Throwable error) {
@@ -85,19 +84,17 @@ final class NodeCleanup {
     return leftover
         .deletion()
         .apply(connected)
-        .handle(
-            (deleted, error) -> {
-              if (error == null) {
-                return Optional.empty();
-              }
-              StoreException known =
-                  ErrorMapper.explain(
-                      ErrorMapper.Request.ENTRY, "delete " + leftover.what(), error);
-              if (known.outcome() == Outcome.REFUSED) {
-                throw known;
-              }
-              return Optional.of(leftover);
-            });
+        .handle((deleted, error) -> {
+          if (error == null) {
+            return Optional.empty();
+          }
+          StoreException known =
+              ErrorMapper.explain(ErrorMapper.Request.ENTRY, "delete " + leftover.what(), error);
+          if (known.outcome() == Outcome.REFUSED) {
+            throw known;
+          }
+          return Optional.of(leftover);
+        });
   }
 
   private void retryLater(List<Leftover> again) {

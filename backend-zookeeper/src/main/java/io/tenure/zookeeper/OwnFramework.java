@@ -84,12 +84,11 @@ final class OwnFramework {
 
   private void watchAttempt(BooleanSupplier isUnderWay) {
     ServerSearch.afterSilence(requestTimeout)
-        .execute(
-            () -> {
-              if (isUnderWay.getAsBoolean()) {
-                silent.complete(true);
-              }
-            });
+        .execute(() -> {
+          if (isUnderWay.getAsBoolean()) {
+            silent.complete(true);
+          }
+        });
   }
 
   boolean hasOpened(CuratorFramework curator) {
@@ -226,14 +225,13 @@ final class OwnFramework {
    * server to confirm the end of the session.
    */
   void close(CompletableFuture<CuratorFramework> open, CompletableFuture<@Nullable Void> closed) {
-    open.whenComplete(
-        (curator, error) -> {
-          if (error != null) {
-            closed.complete(null);
-          } else {
-            DaemonThread.of("tenure-zookeeper-close", () -> close(curator, closed)).start();
-          }
-        });
+    open.whenComplete((curator, error) -> {
+      if (error != null) {
+        closed.complete(null);
+      } else {
+        DaemonThread.of("tenure-zookeeper-close", () -> close(curator, closed)).start();
+      }
+    });
   }
 
   private void close(CuratorFramework curator, CompletableFuture<@Nullable Void> closed) {

@@ -71,10 +71,9 @@ final class OwnerlessNodes {
     }
     String path = ahead.get(ownerless);
     CompletableFuture<Optional<Stat>> read = ErrorMapper.unlessMissing(handle.stat(path, null));
-    return read.thenCompose(
-        stat ->
-            stat.isPresent() && recordAndCheckOwner(path, stat.get())
-                ? CompletableFuture.completedFuture(ownerless)
-                : count(handle, ahead, ownerless + 1));
+    return read.thenCompose(stat ->
+        stat.isPresent() && recordAndCheckOwner(path, stat.get())
+            ? CompletableFuture.completedFuture(ownerless)
+            : count(handle, ahead, ownerless + 1));
   }
 }

@@ -103,17 +103,16 @@ final class Parents {
       Handle handle, String level, Runnable onCreated) {
     return handle
         .create(level, NOTHING, acls.apply(level), CreateMode.CONTAINER)
-        .handle(
-            (created, error) -> {
-              if (error == null) {
-                onCreated.run();
-              }
-              if (error == null || ErrorMapper.is(error, Code.NODEEXISTS)) {
-                remember(level);
-                return Optional.empty();
-              }
-              return Optional.of(error);
-            });
+        .handle((created, error) -> {
+          if (error == null) {
+            onCreated.run();
+          }
+          if (error == null || ErrorMapper.is(error, Code.NODEEXISTS)) {
+            remember(level);
+            return Optional.empty();
+          }
+          return Optional.of(error);
+        });
   }
 
   private void remember(String level) {

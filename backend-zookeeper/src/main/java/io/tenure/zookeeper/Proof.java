@@ -90,11 +90,10 @@ final class Proof {
    */
   CompletableFuture<Duration> open(long askedAt) {
     return sync()
-        .thenApply(
-            done -> {
-              syncLater();
-              return validity(askedAt);
-            });
+        .thenApply(done -> {
+          syncLater();
+          return validity(askedAt);
+        });
   }
 
   CompletableFuture<Duration> heartbeat() {
@@ -104,11 +103,10 @@ final class Proof {
     CompletableFuture<?> answered = sync(sentAt);
     newestHeartbeat = answered;
     reconnectIfNothingArrives(arrived, answered);
-    return answered.thenApply(
-        done -> {
-          syncLater();
-          return validity(sentAt);
-        });
+    return answered.thenApply(done -> {
+      syncLater();
+      return validity(sentAt);
+    });
   }
 
   /**
@@ -132,12 +130,11 @@ final class Proof {
     CompletableFuture<Boolean> due = new CompletableFuture<>();
     heartbeat.thenRun(() -> due.complete(true));
     due.completeOnTimeout(true, patienceNanos(), TimeUnit.NANOSECONDS)
-        .thenRun(
-            () -> {
-              if (!ended && connection.arrivals() == arrived) {
-                leave(clock.getAsLong());
-              }
-            });
+        .thenRun(() -> {
+          if (!ended && connection.arrivals() == arrived) {
+            leave(clock.getAsLong());
+          }
+        });
   }
 
   /**
@@ -178,18 +175,16 @@ final class Proof {
 
   private void syncLater() {
     after(pingPeriod)
-        .execute(
-            () -> {
-              if (!ended && handle.isAlive()) {
-                sync()
-                    .whenComplete(
-                        (done, error) -> {
-                          if (error != null) {
-                            log.debug("a sync between two heartbeats failed", error);
-                          }
-                        });
-              }
-            });
+        .execute(() -> {
+          if (!ended && handle.isAlive()) {
+            sync()
+                .whenComplete((done, error) -> {
+                  if (error != null) {
+                    log.debug("a sync between two heartbeats failed", error);
+                  }
+                });
+          }
+        });
   }
 
   private static Executor after(Duration pause) {

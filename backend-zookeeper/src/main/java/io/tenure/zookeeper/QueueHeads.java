@@ -81,13 +81,12 @@ final class QueueHeads {
                 Op.delete(own.locator(), -1),
                 Op.setData(paths.queue(own.queue()), record(own), -1)))
         .thenApply(TransactionGroups::applied)
-        .handle(
-            (done, error) -> {
-              if (error == null) {
-                sessionNodes.gone(new SessionNodes.EntryId(own.queue(), own.id()));
-              }
-              return error == null;
-            });
+        .handle((done, error) -> {
+          if (error == null) {
+            sessionNodes.gone(new SessionNodes.EntryId(own.queue(), own.id()));
+          }
+          return error == null;
+        });
   }
 
   /**
@@ -97,10 +96,9 @@ final class QueueHeads {
   CompletableFuture<QueueView> readAgain(Entry own, Entry predecessor) {
     return isLong(own.queue())
         ? readRecord(own, predecessor)
-            .thenCompose(
-                head ->
-                    head.map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> queues.readUpTo(handle, own)))
+            .thenCompose(head ->
+                head.map(CompletableFuture::completedFuture)
+                    .orElseGet(() -> queues.readUpTo(handle, own)))
         : queues.readUpTo(handle, own);
   }
 

@@ -70,14 +70,13 @@ final class QueueWatch implements Subscription, Watcher {
   void begin() {
     handle
         .sync(path)
-        .whenComplete(
-            (done, error) -> {
-              if (error == null) {
-                changed();
-              } else {
-                end(error);
-              }
-            });
+        .whenComplete((done, error) -> {
+          if (error == null) {
+            changed();
+          } else {
+            end(error);
+          }
+        });
   }
 
   private void changed() {
@@ -90,18 +89,17 @@ final class QueueWatch implements Subscription, Watcher {
     int answered = changes.get();
     view()
         .thenAccept(this::deliver)
-        .whenComplete(
-            (shown, error) -> {
-              if (error != null) {
-                end(error);
-              } else if (ended.get()) {
-                // This subscription was closed during the read, and the read may have set new
-                // ZooKeeper watches since then, so they are removed again.
-                unwatch();
-              } else if (changes.addAndGet(-answered) > 0) {
-                round();
-              }
-            });
+        .whenComplete((shown, error) -> {
+          if (error != null) {
+            end(error);
+          } else if (ended.get()) {
+            // This subscription was closed during the read, and the read may have set new
+            // ZooKeeper watches since then, so they are removed again.
+            unwatch();
+          } else if (changes.addAndGet(-answered) > 0) {
+            round();
+          }
+        });
   }
 
   private CompletableFuture<QueueView> view() {
@@ -191,11 +189,10 @@ final class QueueWatch implements Subscription, Watcher {
   private void unwatch(String watched, WatcherType type) {
     handle
         .removeWatches(watched, type)
-        .whenComplete(
-            (removed, error) -> {
-              if (error != null) {
-                log.debug("could not remove the watch of {}", watched, error);
-              }
-            });
+        .whenComplete((removed, error) -> {
+          if (error != null) {
+            log.debug("could not remove the watch of {}", watched, error);
+          }
+        });
   }
 }

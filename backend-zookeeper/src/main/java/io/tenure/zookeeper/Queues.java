@@ -60,12 +60,11 @@ final class Queues {
   CompletableFuture<List<String>> names(Handle handle, String directory) {
     String path = paths.cell(directory);
     return list(handle, path)
-        .thenCompose(
-            listed ->
-                Futures.all(
-                    listed.map(Children::names).orElse(List.of()).stream()
-                        .map(name -> ifUsed(handle, path, name))
-                        .toList()))
+        .thenCompose(listed ->
+            Futures.all(
+                listed.map(Children::names).orElse(List.of()).stream()
+                    .map(name -> ifUsed(handle, path, name))
+                    .toList()))
         .thenApply(names -> names.stream().flatMap(Optional::stream).toList());
   }
 
@@ -112,11 +111,10 @@ final class Queues {
       QueueName queue,
       Detail detail,
       CompletableFuture<Optional<Children>> children) {
-    return children.thenCompose(
-        listed ->
-            listed.isPresent()
-                ? view(handle, queue, detail, listed.get())
-                : CompletableFuture.completedFuture(empty()));
+    return children.thenCompose(listed ->
+        listed.isPresent()
+            ? view(handle, queue, detail, listed.get())
+            : CompletableFuture.completedFuture(empty()));
   }
 
   private CompletableFuture<QueueView> view(
@@ -158,15 +156,13 @@ final class Queues {
     /** Reads an entry's content; empty if it is gone or not an entry. */
     CompletableFuture<Optional<Content>> read(String node, @Nullable Watcher watcher) {
       return ErrorMapper.unlessMissing(handle.data(node, watcher))
-          .thenApply(
-              found ->
-                  found
-                      .filter(content -> ownerless.recordAndCheckOwner(node, content.stat()))
-                      .map(
-                          content ->
-                              content.data().length > MAX_PAYLOAD_BYTES
-                                  ? new Content(new byte[0], content.stat())
-                                  : content));
+          .thenApply(found ->
+              found
+                  .filter(content -> ownerless.recordAndCheckOwner(node, content.stat()))
+                  .map(content ->
+                      content.data().length > MAX_PAYLOAD_BYTES
+                          ? new Content(new byte[0], content.stat())
+                          : content));
     }
 
     String node(EntryName name) {
@@ -223,10 +219,9 @@ final class Queues {
         BiFunction<EntryName, T, Entry> toEntry) {
       return Futures.all(
               names.stream()
-                  .map(
-                      name ->
-                          read.apply(node(name))
-                              .thenApply(found -> found.map(it -> toEntry.apply(name, it))))
+                  .map(name ->
+                      read.apply(node(name))
+                          .thenApply(found -> found.map(it -> toEntry.apply(name, it))))
                   .toList())
           .thenApply(entries -> entries.stream().flatMap(Optional::stream).toList());
     }

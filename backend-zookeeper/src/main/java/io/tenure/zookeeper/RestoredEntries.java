@@ -52,13 +52,12 @@ final class RestoredEntries {
     if (validity.compareTo(TIME_TO_RECONNECT) >= 0 && beginCheck()) {
       handle
           .ephemerals()
-          .whenComplete(
-              (paths, error) -> {
-                recordResult(error);
-                if (error == null) {
-                  deleteUnknown(paths);
-                }
-              });
+          .whenComplete((paths, error) -> {
+            recordResult(error);
+            if (error == null) {
+              deleteUnknown(paths);
+            }
+          });
     }
   }
 
@@ -102,10 +101,8 @@ final class RestoredEntries {
         paths.stream()
             .map(this::withoutChroot)
             .filter(path -> !cells.contains(path) && isUnknownEntry(path, known))
-            .map(
-                path ->
-                    new Leftover(
-                        path, on -> ErrorMapper.unlessMissing(on.delete(path, EVERY_VERSION))))
+            .map(path ->
+                new Leftover(path, on -> ErrorMapper.unlessMissing(on.delete(path, EVERY_VERSION))))
             .toList();
     if (!restored.isEmpty()) {
       log.warn(

@@ -110,14 +110,13 @@ final class SessionNodes {
    * @throws StoreException if the request has been superseded, or the session was closed
    */
   <T> T unlessSuperseded(EntryId id, Object requestId, Supplier<T> send) {
-    return unlessClosed(
-        () -> {
-          if (!isNewest(id, requestId)) {
-            throw new StoreException(
-                Outcome.UNKNOWN, "the entry " + id + " was withdrawn or requested again meanwhile");
-          }
-          return send.get();
-        });
+    return unlessClosed(() -> {
+      if (!isNewest(id, requestId)) {
+        throw new StoreException(
+            Outcome.UNKNOWN, "the entry " + id + " was withdrawn or requested again meanwhile");
+      }
+      return send.get();
+    });
   }
 
   synchronized boolean isNewest(EntryId id, Object requestId) {

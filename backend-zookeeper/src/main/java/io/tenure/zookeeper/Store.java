@@ -66,9 +66,8 @@ final class Store implements StoreConnection {
   }
 
   private CompletableFuture<StoreSession> openSession(long askedAt) {
-    return connections.forSession(
-        connection ->
-            connection.handle().thenCompose(handle -> openSession(connection, handle, askedAt)));
+    return connections.forSession(connection ->
+        connection.handle().thenCompose(handle -> openSession(connection, handle, askedAt)));
   }
 
   private CompletableFuture<StoreSession> openSession(
@@ -81,22 +80,20 @@ final class Store implements StoreConnection {
     Proof proof = new Proof(connection, handle, granted, clock);
     return proof
         .open(askedAt)
-        .thenCompose(
-            validity -> {
-              if (granted.isEnough(validity, proof.sessionTimeout())
-                  && connections.beginSession(connection)) {
-                return CompletableFuture.completedFuture(
-                    session(connection, handle, proof, validity));
-              }
-              // This connection cannot be used for the new session, so a new connection is opened.
-              // Usually the reason is that the connection has only served reads for a while: the
-              // leader confirmed its ZooKeeper session when it began, which is now too long ago to
-              // guarantee enough time. Getting a new confirmation would take three quarters of a
-              // tick.
-              proof.end();
-              connections.replace(connection);
-              return openSession(askedAt);
-            });
+        .thenCompose(validity -> {
+          if (granted.isEnough(validity, proof.sessionTimeout())
+              && connections.beginSession(connection)) {
+            return CompletableFuture.completedFuture(session(connection, handle, proof, validity));
+          }
+          // This connection cannot be used for the new session, so a new connection is opened.
+          // Usually the reason is that the connection has only served reads for a while: the
+          // leader confirmed its ZooKeeper session when it began, which is now too long ago to
+          // guarantee enough time. Getting a new confirmation would take three quarters of a
+          // tick.
+          proof.end();
+          connections.replace(connection);
+          return openSession(askedAt);
+        });
   }
 
   private StoreSession session(
@@ -165,10 +162,9 @@ final class Store implements StoreConnection {
   private static <T> CompletableFuture<T> explained(
       Request kind, String what, Supplier<CompletableFuture<T>> send) {
     return Futures.attempt(send)
-        .exceptionally(
-            error -> {
-              throw ErrorMapper.explain(kind, what, error);
-            });
+        .exceptionally(error -> {
+          throw ErrorMapper.explain(kind, what, error);
+        });
   }
 
   @Override

@@ -112,14 +112,13 @@ final class TransactionGroups {
    */
   CompletableFuture<List<NewEntry>> createAll(List<Creation> entries) {
     return createTogether(entries)
-        .exceptionally(
-            error -> {
-              throw new CompletionException(
-                  Stages.unwrap(error) instanceof StoreException known
-                          && known.getCause() instanceof KeeperException refused
-                      ? refused
-                      : Stages.unwrap(error));
-            });
+        .exceptionally(error -> {
+          throw new CompletionException(
+              Stages.unwrap(error) instanceof StoreException known
+                      && known.getCause() instanceof KeeperException refused
+                  ? refused
+                  : Stages.unwrap(error));
+        });
   }
 
   private CompletableFuture<List<NewEntry>> create(List<Creation> group) {
@@ -137,14 +136,13 @@ final class TransactionGroups {
     }
     return createAll(List.of(creation))
         .thenApply(created -> created.get(0))
-        .exceptionallyCompose(
-            error -> {
-              if (!ErrorMapper.is(error, Code.NOAUTH)) {
-                return CompletableFuture.failedFuture(error);
-              }
-              mayWriteQueues = false;
-              return createAlone(creation);
-            });
+        .exceptionallyCompose(error -> {
+          if (!ErrorMapper.is(error, Code.NOAUTH)) {
+            return CompletableFuture.failedFuture(error);
+          }
+          mayWriteQueues = false;
+          return createAlone(creation);
+        });
   }
 
   /**
@@ -173,29 +171,26 @@ final class TransactionGroups {
       ops.add(Op.setData(each.queuePath(), NOTHING, -1));
     }
     return sessionNodes
-        .unlessClosed(
-            () -> {
-              if (!group.stream().allMatch(it -> sessionNodes.isNewest(it.id(), it.requestId()))) {
-                // One of the entries must no longer be created, so the transaction is not sent. For
-                // a group of several entries, the outcome NOT_DONE causes each entry to be retried
-                // on its own.
-                throw new StoreException(
-                    group.size() == 1 ? Outcome.UNKNOWN : Outcome.NOT_DONE,
-                    "an entry was withdrawn or requested again meanwhile");
-              }
-              return handle.multi(ops);
-            })
+        .unlessClosed(() -> {
+          if (!group.stream().allMatch(it -> sessionNodes.isNewest(it.id(), it.requestId()))) {
+            // One of the entries must no longer be created, so the transaction is not sent. For
+            // a group of several entries, the outcome NOT_DONE causes each entry to be retried
+            // on its own.
+            throw new StoreException(
+                group.size() == 1 ? Outcome.UNKNOWN : Outcome.NOT_DONE,
+                "an entry was withdrawn or requested again meanwhile");
+          }
+          return handle.multi(ops);
+        })
         .thenApply(TransactionGroups::applied)
-        .thenApply(
-            results ->
-                IntStream.range(0, group.size())
-                    .mapToObj(
-                        i ->
-                            newEntry(
-                                group.get(i),
-                                (OpResult.CreateResult) results.get(2 * i),
-                                (OpResult.SetDataResult) results.get(2 * i + 1)))
-                    .toList());
+        .thenApply(results ->
+            IntStream.range(0, group.size())
+                .mapToObj(i ->
+                    newEntry(
+                        group.get(i),
+                        (OpResult.CreateResult) results.get(2 * i),
+                        (OpResult.SetDataResult) results.get(2 * i + 1)))
+                .toList());
   }
 
   /** Creates the node and requests the listing without waiting in between, in one round trip. */

@@ -57,16 +57,14 @@ final class Watches implements AutoCloseable {
       Connection connection = connections.newest();
       connection
           .handle()
-          .whenComplete(
-              (handle, error) -> {
-                if (error == null) {
-                  begin(
-                      new QueueWatch(
-                          handle, queues, queue, detail, onView, e -> ended(connection, e)));
-                } else {
-                  ended(connection, error);
-                }
-              });
+          .whenComplete((handle, error) -> {
+            if (error == null) {
+              begin(
+                  new QueueWatch(handle, queues, queue, detail, onView, e -> ended(connection, e)));
+            } else {
+              ended(connection, error);
+            }
+          });
     }
 
     private void begin(QueueWatch connected) {

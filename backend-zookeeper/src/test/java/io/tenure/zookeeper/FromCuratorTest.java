@@ -55,26 +55,24 @@ class FromCuratorTest {
     }
 
     Replica old() {
-      return inOldElection(
-          () -> {
-            while (!Thread.currentThread().isInterrupted()) {
-              step();
-            }
-          });
+      return inOldElection(() -> {
+        while (!Thread.currentThread().isInterrupted()) {
+          step();
+        }
+      });
     }
 
     Replica mixed() {
-      return inOldElection(
-          () -> {
-            try (LeaderLatch latch = client.leaderLatch("reports").start()) {
-              Optional<Lease> lease = latch.await(Duration.ofMinutes(1));
-              while (lease.isPresent()
-                  && lease.get().isHeld()
-                  && !Thread.currentThread().isInterrupted()) {
-                work(lease.get());
-              }
-            }
-          });
+      return inOldElection(() -> {
+        try (LeaderLatch latch = client.leaderLatch("reports").start()) {
+          Optional<Lease> lease = latch.await(Duration.ofMinutes(1));
+          while (lease.isPresent()
+              && lease.get().isHeld()
+              && !Thread.currentThread().isInterrupted()) {
+            work(lease.get());
+          }
+        }
+      });
     }
 
     void workWhileLeading(Lease lease) {

@@ -76,12 +76,11 @@ class HangUpTest extends StoreTest {
 
   /** On a busy machine, a probe may miss the hang-up, and another failure comes first. */
   private static void awaitHangUp(Use use, StoreConnection store) {
-    eventually(
-        () -> {
-          StoreException failure = failure(use.of(store));
-          assertThat(failure).hasMessageContaining("maxClientCnxns");
-          assertThat(failure.outcome()).isEqualTo(Outcome.NOT_DONE);
-        });
+    eventually(() -> {
+      StoreException failure = failure(use.of(store));
+      assertThat(failure).hasMessageContaining("maxClientCnxns");
+      assertThat(failure.outcome()).isEqualTo(Outcome.NOT_DONE);
+    });
   }
 
   @ParameterizedTest

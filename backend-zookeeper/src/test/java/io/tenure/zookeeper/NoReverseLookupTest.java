@@ -50,10 +50,8 @@ class NoReverseLookupTest extends StoreTest {
             return section.equals(SECTION)
                 ? modules
                     .get()
-                    .map(
-                        it ->
-                            new AppConfigurationEntry(
-                                it, LoginModuleControlFlag.REQUIRED, Map.of()))
+                    .map(it ->
+                        new AppConfigurationEntry(it, LoginModuleControlFlag.REQUIRED, Map.of()))
                     .toArray(AppConfigurationEntry[]::new)
                 : before.getAppConfigurationEntry(section);
           }
@@ -81,10 +79,9 @@ class NoReverseLookupTest extends StoreTest {
     for (RuntimeException unusable :
         new RuntimeException[] {new SecurityException(), new IllegalArgumentException()}) {
       String principal =
-          principalWith(
-              () -> {
-                throw unusable;
-              });
+          principalWith(() -> {
+            throw unusable;
+          });
       assertThat(principal).isEqualTo(AS_WRITTEN);
     }
   }

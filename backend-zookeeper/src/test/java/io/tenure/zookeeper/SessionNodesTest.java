@@ -23,19 +23,17 @@ class SessionNodesTest {
     sessionNodes.sendingCells(Map.of("marker", "cell"));
 
     CompletableFuture<Void> answers =
-        sessionNodes.unlessClosed(
-            () -> {
-              CompletableFuture<Void> reported =
-                  CompletableFuture.runAsync(
-                      () -> {
-                        sessionNodes.created(entry, "node");
-                        sessionNodes.cellGone("marker");
-                        sessionNodes.notCreated(entry, requestId);
-                        sessionNodes.gone(entry);
-                      });
-              assertThat(StoreTest.isDone(reported)).isTrue();
-              return reported;
-            });
+        sessionNodes.unlessClosed(() -> {
+          CompletableFuture<Void> reported =
+              CompletableFuture.runAsync(() -> {
+                sessionNodes.created(entry, "node");
+                sessionNodes.cellGone("marker");
+                sessionNodes.notCreated(entry, requestId);
+                sessionNodes.gone(entry);
+              });
+          assertThat(StoreTest.isDone(reported)).isTrue();
+          return reported;
+        });
 
     Eventually.answer(answers);
     assertThat(sessionNodes.entries()).isEmpty();

@@ -271,15 +271,14 @@ class SettingsTest extends StoreTest {
   void renewalsThatLeaveNoTimeForTheProofAreRefused() {
     ZooKeeperBackend backend = ZooKeeperBackend.connect("localhost");
 
-    assertThatThrownBy(
-            () ->
-                backend.open(
-                    new ClientSpec(
-                        "tester",
-                        Duration.ofSeconds(15),
-                        Duration.ofSeconds(6),
-                        Duration.ofMillis(1600),
-                        Duration.ofSeconds(5))))
+    assertThatThrownBy(() ->
+            backend.open(
+                new ClientSpec(
+                    "tester",
+                    Duration.ofSeconds(15),
+                    Duration.ofSeconds(6),
+                    Duration.ofMillis(1600),
+                    Duration.ofSeconds(5))))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("must hold two renewals every PT6S");
   }

@@ -58,13 +58,12 @@ class StoredDataTest extends StoredDataContract {
     }
 
     private ZooKeeper connect() {
-      return attempt(
-          () -> {
-            int timeout = (int) MAX_SESSION.toMillis();
-            ZooKeeper client = new ZooKeeper(server.connectString(), timeout, event -> {});
-            eventually(() -> assertThat(client.getState().isConnected()).isTrue());
-            return client;
-          });
+      return attempt(() -> {
+        int timeout = (int) MAX_SESSION.toMillis();
+        ZooKeeper client = new ZooKeeper(server.connectString(), timeout, event -> {});
+        eventually(() -> assertThat(client.getState().isConnected()).isTrue());
+        return client;
+      });
     }
 
     @Override
@@ -125,11 +124,10 @@ class StoredDataTest extends StoredDataContract {
       while (!made.equals(key.key())) {
         String former = made;
         if (!former.isEmpty()) {
-          attempt(
-              () -> {
-                client.delete(former, -1);
-                return former;
-              });
+          attempt(() -> {
+            client.delete(former, -1);
+            return former;
+          });
         }
         made = create(client, prefix, key.value(), CreateMode.EPHEMERAL_SEQUENTIAL);
       }
@@ -141,22 +139,20 @@ class StoredDataTest extends StoredDataContract {
 
     @Override
     public void end(String session) {
-      attempt(
-          () -> {
-            sessions.get(session).close();
-            return session;
-          });
+      attempt(() -> {
+        sessions.get(session).close();
+        return session;
+      });
     }
 
     @Override
     public void close() {
       sessions.keySet().forEach(this::end);
-      attempt(
-          () -> {
-            operator.close();
-            server.close();
-            return server;
-          });
+      attempt(() -> {
+        operator.close();
+        server.close();
+        return server;
+      });
     }
   }
 }

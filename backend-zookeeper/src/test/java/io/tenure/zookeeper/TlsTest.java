@@ -99,11 +99,10 @@ class TlsTest {
   }
 
   private static void awaitRefusal(StoreConnection backend) {
-    Eventually.eventually(
-        () -> {
-          StoreException failure = StoreAnswers.failure(backend.openSession());
-          assertThat(failure.outcome()).as("%s", failure).isEqualTo(Outcome.REFUSED);
-        });
+    Eventually.eventually(() -> {
+      StoreException failure = StoreAnswers.failure(backend.openSession());
+      assertThat(failure.outcome()).as("%s", failure).isEqualTo(Outcome.REFUSED);
+    });
   }
 
   @Test

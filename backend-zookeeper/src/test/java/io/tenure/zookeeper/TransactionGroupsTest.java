@@ -243,10 +243,8 @@ class TransactionGroupsTest extends StoreTest {
   }
 
   private static CompletionStage<Optional<Outcome>> outcome(CompletionStage<?> request) {
-    return request.handle(
-        (done, error) ->
-            Optional.ofNullable(error)
-                .map(
-                    it -> ErrorMapper.explain(ErrorMapper.Request.ENTRY, "enqueue", it).outcome()));
+    return request.handle((done, error) ->
+        Optional.ofNullable(error)
+            .map(it -> ErrorMapper.explain(ErrorMapper.Request.ENTRY, "enqueue", it).outcome()));
   }
 }

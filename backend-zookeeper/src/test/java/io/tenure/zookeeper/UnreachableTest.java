@@ -45,22 +45,20 @@ class UnreachableTest extends StoreTest {
   void aMissingChrootIsOneProblemUntilItIsThere() throws Exception {
     CoordinationClient client = client(server.connectString() + "/apps", ttl());
     Queue<CoordinationEvent> events = new ConcurrentLinkedQueue<>();
-    client.onEvent(
-        event -> {
-          if (!(event instanceof CoordinationEvent.Standby)) {
-            events.add(event);
-          }
-        });
+    client.onEvent(event -> {
+      if (!(event instanceof CoordinationEvent.Standby)) {
+        events.add(event);
+      }
+    });
     LeaderLatch latch = client.leaderLatch("e").start();
 
     Eventually.until("refused", () -> events.size() > 2);
     assertThat(events)
-        .allSatisfy(
-            event ->
-                assertThat(event)
-                    .isInstanceOf(CoordinationEvent.Retrying.class)
-                    .asString()
-                    .contains("create the node /apps"));
+        .allSatisfy(event ->
+            assertThat(event)
+                .isInstanceOf(CoordinationEvent.Retrying.class)
+                .asString()
+                .contains("create the node /apps"));
     assertThat(client.health().status()).isEqualTo(Health.Status.DOWN);
     assertThat(client.health().problems()).singleElement().asString().contains("node /apps");
 

@@ -302,10 +302,8 @@ class ZooKeeperAssumptionsTest {
       proxy.closeConnections();
       proxy.heal();
 
-      eventually(
-          () ->
-              assertThat(seen)
-                  .endsWith("None SyncConnected", "NodeDeleted SyncConnected", "answer 0"));
+      eventually(() ->
+          assertThat(seen).endsWith("None SyncConnected", "NodeDeleted SyncConnected", "answer 0"));
     }
   }
 
@@ -313,9 +311,8 @@ class ZooKeeperAssumptionsTest {
   void aRequestOfASessionThatHasEndedIsRefused() throws Exception {
     takeOver(client, server.address()).close();
 
-    eventually(
-        () ->
-            assertThatThrownBy(() -> create(parent + "/n", CreateMode.EPHEMERAL))
-                .isInstanceOf(KeeperException.SessionExpiredException.class));
+    eventually(() ->
+        assertThatThrownBy(() -> create(parent + "/n", CreateMode.EPHEMERAL))
+            .isInstanceOf(KeeperException.SessionExpiredException.class));
   }
 }

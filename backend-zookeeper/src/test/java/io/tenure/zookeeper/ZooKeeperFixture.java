@@ -176,14 +176,13 @@ final class ZooKeeperFixture implements BackendFixture {
   }
 
   private List<String> children(String node) {
-    return operate(
-        () -> {
-          try {
-            return operator.getChildren(node, false);
-          } catch (NoNodeException e) {
-            return List.of();
-          }
-        });
+    return operate(() -> {
+      try {
+        return operator.getChildren(node, false);
+      } catch (NoNodeException e) {
+        return List.of();
+      }
+    });
   }
 
   /**
@@ -202,21 +201,18 @@ final class ZooKeeperFixture implements BackendFixture {
     String parent = node(queue.path());
     // The first level is the root, which the operator may not read.
     Paths.levels(parent).stream().skip(1).forEach(this::createContainer);
-    operate(
-        () ->
-            operator.create(
-                parent + "/" + name, bytes, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT));
+    operate(() ->
+        operator.create(parent + "/" + name, bytes, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT));
   }
 
   private void createContainer(String node) {
-    operate(
-        () -> {
-          try {
-            return operator.create(node, new byte[0], Ids.CREATOR_ALL_ACL, CreateMode.CONTAINER);
-          } catch (NodeExistsException e) {
-            return node;
-          }
-        });
+    operate(() -> {
+      try {
+        return operator.create(node, new byte[0], Ids.CREATOR_ALL_ACL, CreateMode.CONTAINER);
+      } catch (NodeExistsException e) {
+        return node;
+      }
+    });
   }
 
   @Override
@@ -237,11 +233,10 @@ final class ZooKeeperFixture implements BackendFixture {
   }
 
   private void delete(String node) {
-    operate(
-        () -> {
-          operator.delete(node, EVERY_VERSION);
-          return node;
-        });
+    operate(() -> {
+      operator.delete(node, EVERY_VERSION);
+      return node;
+    });
   }
 
   private static String node(String path) {
@@ -322,11 +317,10 @@ final class ZooKeeperFixture implements BackendFixture {
   private void disconnect() {
     management.ifPresent(ManagedServer::close);
     management = Optional.empty();
-    operate(
-        () -> {
-          operator.close();
-          return operator;
-        });
+    operate(() -> {
+      operator.close();
+      return operator;
+    });
   }
 
   @Override

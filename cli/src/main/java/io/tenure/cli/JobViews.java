@@ -61,16 +61,15 @@ record JobViews(Operator operator, Arguments arguments) {
     return all.stream()
         .filter(job -> name(job).equals(wanted))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "there is no job '%s' in %s%s"
-                        .formatted(
-                            wanted,
-                            arguments.store().place(),
-                            Suggestions.closest(wanted, all.stream().map(JobViews::name))
-                                .map(Suggestions::question)
-                                .orElse(""))));
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "there is no job '%s' in %s%s"
+                    .formatted(
+                        wanted,
+                        arguments.store().place(),
+                        Suggestions.closest(wanted, all.stream().map(JobViews::name))
+                            .map(Suggestions::question)
+                            .orElse(""))));
   }
 
   private static String name(JobDetails job) {

@@ -67,11 +67,10 @@ record KeyOperations(Jobs jobs, Arguments arguments) {
     String verb = selection.isDryRun() ? "would" : "will";
     List<String> lines = new ArrayList<>();
     Map<String, String> dueTimes = new LinkedHashMap<>();
-    runs.forEach(
-        (key, due) -> {
-          lines.add("key %s of job %s %s run for %s".formatted(key, name, verb, due));
-          dueTimes.put(key, due.toString());
-        });
+    runs.forEach((key, due) -> {
+      lines.add("key %s of job %s %s run for %s".formatted(key, name, verb, due));
+      dueTimes.put(key, due.toString());
+    });
     if (runs.isEmpty()) {
       lines.add("job " + name + " has no run to repeat in that period");
     }

@@ -65,13 +65,8 @@ record LockWait(CoordinationClient client, Arguments arguments, Consumer<String>
   private Optional<String> waiting() throws InterruptedException {
     return Terminal.showsErrors()
         ? holder()
-            .map(
-                who ->
-                    "waiting for "
-                        + arguments.name()
-                        + ", which "
-                        + Silences.describe(who)
-                        + " holds")
+            .map(who ->
+                "waiting for " + arguments.name() + ", which " + Silences.describe(who) + " holds")
         : Optional.empty();
   }
 
@@ -79,11 +74,10 @@ record LockWait(CoordinationClient client, Arguments arguments, Consumer<String>
     try (Operator operator = Operator.create(arguments.backend(), arguments.namespace())) {
       return operator.silentClients(List.of(arguments.name())).entrySet().stream()
           .findFirst()
-          .map(
-              silent ->
-                  "%s; waiting for about one TTL to be sure, and then taking %s over"
-                      .formatted(
-                          Silences.sentence(silent.getKey(), silent.getValue()), arguments.name()));
+          .map(silent ->
+              "%s; waiting for about one TTL to be sure, and then taking %s over"
+                  .formatted(
+                      Silences.sentence(silent.getKey(), silent.getValue()), arguments.name()));
     } catch (CoordinationException e) {
       // The attempt to get the lock reports a failure of the store.
       return Optional.empty();

@@ -111,11 +111,10 @@ final class Operations {
     queue.forEach(contender -> lines.add(line(contender)));
     Silences silences = queue.isEmpty() ? Silences.NONE : Silences.read(operator, List.of(name));
     silences.problems().forEach(problem -> lines.add("  Problem: " + problem));
-    takeover.ifPresent(
-        longest ->
-            lines.add(
-                "  If a holder's process dies now, the next one takes over within "
-                    + seconds(longest)));
+    takeover.ifPresent(longest ->
+        lines.add(
+            "  If a holder's process dies now, the next one takes over within "
+                + seconds(longest)));
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("name", name);
     takeover.ifPresent(longest -> json.put("takeoverMillis", longest.toMillis()));

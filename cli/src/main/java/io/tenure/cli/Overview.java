@@ -93,18 +93,13 @@ record Overview(
     wereSilent.keySet().stream()
         .filter(client -> !silent.containsKey(client))
         .forEach(client -> changes.add(client + " has left, or sends heartbeats again"));
-    now.forEach(
-        (name, leader) -> {
-          Candidate former = before.get(name);
-          if (former == null || !former.token().equals(leader.token())) {
-            changes.add(
-                name
-                    + ": "
-                    + leader.id()
-                    + " leads"
-                    + (former == null ? "" : " after " + former.id()));
-          }
-        });
+    now.forEach((name, leader) -> {
+      Candidate former = before.get(name);
+      if (former == null || !former.token().equals(leader.token())) {
+        changes.add(
+            name + ": " + leader.id() + " leads" + (former == null ? "" : " after " + former.id()));
+      }
+    });
     before.keySet().stream()
         .filter(name -> !now.containsKey(name))
         .forEach(name -> changes.add(name + ": nobody leads"));

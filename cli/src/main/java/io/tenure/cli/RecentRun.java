@@ -102,11 +102,10 @@ final class RecentRun {
         .flatMap(it -> Stream.concat(Stream.of(it.began()), it.succeeded().stream()))
         .filter(this::isTooFarAhead)
         .findFirst()
-        .ifPresent(
-            time ->
-                warn.accept(
-                    "the last run is recorded for %s, which lies in the future, so the program runs; check the hosts' clocks"
-                        .formatted(time)));
+        .ifPresent(time ->
+            warn.accept(
+                "the last run is recorded for %s, which lies in the future, so the program runs; check the hosts' clocks"
+                    .formatted(time)));
     Optional<Instant> success =
         earlier.flatMap(ExecRecord::succeeded).filter(time -> !isTooFarAhead(time));
     own = Optional.of(new ExecRecord(Instant.now(), lease.token().toString(), success));

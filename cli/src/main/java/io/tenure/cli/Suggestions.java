@@ -20,10 +20,8 @@ final class Suggestions {
     int letters = word.replace("-", "").length();
     int allowed = letters <= SHORT_WORD ? 1 : 2;
     return known
-        .filter(
-            other ->
-                distance(word, other) <= allowed
-                    || (letters >= SHORT_WORD && other.startsWith(word)))
+        .filter(other ->
+            distance(word, other) <= allowed || (letters >= SHORT_WORD && other.startsWith(word)))
         .min(Comparator.comparingInt(other -> distance(word, other)));
   }
 

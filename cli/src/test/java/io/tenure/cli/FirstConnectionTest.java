@@ -132,7 +132,8 @@ class FirstConnectionTest {
     String sasl =
         """
         sessionRequireClientSASLAuth=true
-        authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider""";
+        authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\
+        """;
     try (StoreServer server = plain(Servers.zookeeper().configuration(sasl))) {
       for (String place : List.of("%s", "app:canary@%s", "%s/chroot")) {
         String address = "zookeeper://" + place.formatted(server.address());

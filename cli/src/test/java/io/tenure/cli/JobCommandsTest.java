@@ -74,13 +74,12 @@ class JobCommandsTest {
         .containsExactly(
             "tenure: attempt 1 failed", "tenure: attempt 2 failed", "tenure: attempt 3 failed");
     assertThat(ran.err().strip()).endsWith("java.io.IOException");
-    eventually(
-        () ->
-            assertThat(tenure("job show reports").out())
-                .containsPattern("Last run: +given up in attempt 3 on billing-1")
-                .containsPattern("Last failure: +the last run")
-                .containsPattern("State: +paused")
-                .contains("error java.io.IOException", ", token "));
+    eventually(() ->
+        assertThat(tenure("job show reports").out())
+            .containsPattern("Last run: +given up in attempt 3 on billing-1")
+            .containsPattern("Last failure: +the last run")
+            .containsPattern("State: +paused")
+            .contains("error java.io.IOException", ", token "));
   }
 
   @Test

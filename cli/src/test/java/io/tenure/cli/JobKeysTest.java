@@ -64,22 +64,19 @@ class JobKeysTest {
                   throw new IOException();
                 }
               });
-      eventually(
-          () ->
-              assertThat(tenure("job show invoices --for acme").out())
-                  .containsPattern("Key: +acme")
-                  .containsPattern("Dropped runs: +not stored; search the replicas' logs")
-                  .containsPattern("Upcoming: +2069.*\\R +2169.*\\R +2269"));
+      eventually(() ->
+          assertThat(tenure("job show invoices --for acme").out())
+              .containsPattern("Key: +acme")
+              .containsPattern("Dropped runs: +not stored; search the replicas' logs")
+              .containsPattern("Upcoming: +2069.*\\R +2169.*\\R +2269"));
 
       assertThat(tenure("job run invoices --for acme --wait 1m --due " + DUE).out())
           .contains("key acme of job invoices: the run for " + DUE + " succeeded");
       assertThat(tenure("job run invoices --for bad --wait 1m --due " + DUE).code()).isOne();
       assertThat(runs).containsExactly("acme " + DUE, "bad " + DUE);
 
-      eventually(
-          () ->
-              assertThat(tenure("job list").out())
-                  .containsPattern("invoices.*1 of 2 keys failing"));
+      eventually(() ->
+          assertThat(tenure("job list").out()).containsPattern("invoices.*1 of 2 keys failing"));
       assertThat(tenure("job show invoices").out()).containsPattern("Failing keys: +bad");
       assertThat(tenure("job list --json").out()).contains("\"failingKeys\":[\"bad\"]");
       assertThat(tenure("job run invoices").err()).contains("name one with --for");
@@ -103,12 +100,11 @@ class JobKeysTest {
   }
 
   private void seesTheInvalidSchedule() {
-    eventually(
-        () ->
-            assertThat(tenure("job show invoices --for acme").out())
-                .containsPattern("State: +disabled")
-                .containsPattern("Next due: +none")
-                .containsPattern("Problem: +the key's schedule is invalid"));
+    eventually(() ->
+        assertThat(tenure("job show invoices --for acme").out())
+            .containsPattern("State: +disabled")
+            .containsPattern("Next due: +none")
+            .containsPattern("Problem: +the key's schedule is invalid"));
     assertThat(tenure("job keys invoices").out())
         .containsPattern("acme +disabled.*invalid schedule");
     assertThat(tenure("job show invoices --for acme --json").out())
@@ -135,10 +131,9 @@ class JobKeysTest {
     assertThat(tenure("job repeat invoices").code()).isEqualTo(2);
     assertThat(tenure("job repeat invoices --since 1h --until 2h").code()).isEqualTo(2);
     assertThat(tenure("job repeat invoices --since 12h").out()).contains("no run to repeat");
-    eventually(
-        () ->
-            assertThat(tenure("job repeat invoices --dry-run --since " + DUE).out())
-                .contains("key bad of job invoices would run for " + DUE));
+    eventually(() ->
+        assertThat(tenure("job repeat invoices --dry-run --since " + DUE).out())
+            .contains("key bad of job invoices would run for " + DUE));
 
     CommandResult repeated = tenure("job repeat invoices --json --since " + DUE);
     assertThat(repeated.out()).contains("\"runs\":{\"bad\":\"" + DUE + "\"}");
@@ -158,12 +153,10 @@ class JobKeysTest {
               () -> Map.of("acme", RARE), (lease, key, due) -> answers.acquireUninterruptibly());
       client.jobs().forKey("acme").runNow("invoices");
 
-      eventually(
-          () ->
-              assertThat(tenure("job show invoices --for acme").out())
-                  .containsPattern(
-                      "Problem: +the key waits for its call to return, or for a standby")
-                  .doesNotContain("Next attempt"));
+      eventually(() ->
+          assertThat(tenure("job show invoices --for acme").out())
+              .containsPattern("Problem: +the key waits for its call to return, or for a standby")
+              .doesNotContain("Next attempt"));
       assertThat(tenure("job show invoices").out())
           .containsPattern("Stuck keys: +acme\\R.*each waits");
     } finally {

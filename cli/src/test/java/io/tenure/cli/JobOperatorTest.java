@@ -59,10 +59,9 @@ class JobOperatorTest {
           assertThat(result.code()).as(result.toString()).isEqualTo(TenureCommand.DONE);
           return result.out();
         };
-    eventually(
-        () ->
-            assertThat(tenure.apply("status"))
-                .containsPattern("reports +billing-\\d +failed.*TimeoutException"));
+    eventually(() ->
+        assertThat(tenure.apply("status"))
+            .containsPattern("reports +billing-\\d +failed.*TimeoutException"));
     assertThat(tenure.apply("job pause reports")).contains("is paused");
 
     try (ChildProgram watch =
@@ -82,10 +81,9 @@ class JobOperatorTest {
     Files.delete(broken);
     assertThat(tenure.apply("job resume reports")).contains("is resumed");
     assertThat(tenure.apply("job run reports --wait 1m")).contains("succeeded");
-    eventually(
-        () ->
-            assertThat(tenure.apply("status --json"))
-                .contains("\"outcome\":\"succeeded\"")
-                .doesNotContain("pausedSince"));
+    eventually(() ->
+        assertThat(tenure.apply("status --json"))
+            .contains("\"outcome\":\"succeeded\"")
+            .doesNotContain("pausedSince"));
   }
 }

@@ -80,11 +80,10 @@ class KilledExecTest {
   private static Optional<ProcessHandle> watchdogOf(ChildProgram cli) {
     return cli.handle()
         .children()
-        .filter(
-            child ->
-                ProcessStatus.of(child.pid())
-                    .filter(it -> it.file("cmdline").contains("watchdog"))
-                    .isPresent())
+        .filter(child ->
+            ProcessStatus.of(child.pid())
+                .filter(it -> it.file("cmdline").contains("watchdog"))
+                .isPresent())
         .findAny();
   }
 
@@ -129,9 +128,8 @@ class KilledExecTest {
 
   private void awaitSteps(int count) {
     long before = directory.resolve("steps").toFile().length();
-    eventually(
-        () ->
-            assertThat(directory.resolve("steps").toFile().length()).isGreaterThan(before + count));
+    eventually(() ->
+        assertThat(directory.resolve("steps").toFile().length()).isGreaterThan(before + count));
   }
 
   @Test
@@ -214,11 +212,10 @@ class KilledExecTest {
       ProcessHandle first = watchdogOf(cli).orElseThrow();
 
       Program.signal("KILL", List.of(-first.pid()));
-      eventually(
-          () ->
-              assertThat(watchdogOf(cli).stream().flatMap(ProcessHandle::descendants))
-                  .anyMatch(it -> it.info().command().orElse("").endsWith("sleep"))
-                  .hasSizeGreaterThan(2));
+      eventually(() ->
+          assertThat(watchdogOf(cli).stream().flatMap(ProcessHandle::descendants))
+              .anyMatch(it -> it.info().command().orElse("").endsWith("sleep"))
+              .hasSizeGreaterThan(2));
       Program.signal("TERM", List.of(-watchdogOf(cli).orElseThrow().pid()));
       assertThat(guarded).allMatch(KilledExecTest::isAlive);
       cli.handle().destroyForcibly();

@@ -166,10 +166,9 @@ class ManualTest {
       throws IOException {
     Path output = Files.createTempDirectory(directory, "");
     try (ChildProgram command = CommandProcess.start(output, environment, words)) {
-      eventually(
-          () ->
-              assertThat(CommandProcess.out(output) + CommandProcess.err(output))
-                  .containsPattern("accounts/42|INFO"));
+      eventually(() ->
+          assertThat(CommandProcess.out(output) + CommandProcess.err(output))
+              .containsPattern("accounts/42|INFO"));
       assertThat(command.handle().isAlive()).isTrue();
     }
   }

@@ -98,15 +98,13 @@ class OperationsTest {
 
     assertThat(run("show accounts/42").out().lines().toList())
         .hasSize(4)
-        .satisfies(
-            lines -> {
-              assertThat(lines.get(0)).isEqualTo("lock/accounts/42");
-              assertThat(lines.get(1))
-                  .contains(
-                      "holds (in the queue since 2", "billing-1 (host", "token " + lease.token());
-              assertThat(lines.get(2)).contains("waits since 2", "billing-2 (host");
-              assertThat(lines.get(3)).contains("takes over within");
-            });
+        .satisfies(lines -> {
+          assertThat(lines.get(0)).isEqualTo("lock/accounts/42");
+          assertThat(lines.get(1))
+              .contains("holds (in the queue since 2", "billing-1 (host", "token " + lease.token());
+          assertThat(lines.get(2)).contains("waits since 2", "billing-2 (host");
+          assertThat(lines.get(3)).contains("takes over within");
+        });
     JsonObject shown = json(run("show lock/accounts/42 --json"));
     JsonObject holder = shown.getAsJsonArray("queue").get(0).getAsJsonObject();
     assertThat(holder.get("token").getAsString()).isEqualTo(lease.token().toString());

@@ -197,10 +197,9 @@ class RenewedCertificatesTest {
       }
       mount(good, Map.of(TRUST, foreign));
       try (CoordinationClient client = client(address, hasIdentity)) {
-        eventually(
-            () ->
-                assertThat(failure(client.cells().getAsync("k")))
-                    .isInstanceOf(BackendRefusedException.class));
+        eventually(() ->
+            assertThat(failure(client.cells().getAsync("k")))
+                .isInstanceOf(BackendRefusedException.class));
         recoversWith(good, client);
 
         mount(good, Map.of(TRUST, foreign));
@@ -245,19 +244,17 @@ class RenewedCertificatesTest {
 
   private static void keepsTheLastGoodFiles(CoordinationClient client, TcpProxy proxy, String why)
       throws IOException {
-    eventually(
-        () ->
-            assertThat(client.health().problems())
-                .anySatisfy(it -> assertThat(it).contains(why, "the last good files for TLS")));
+    eventually(() ->
+        assertThat(client.health().problems())
+            .anySatisfy(it -> assertThat(it).contains(why, "the last good files for TLS")));
     proxy.closeConnections();
     getsALock(client);
   }
 
   private static void getsALock(CoordinationClient client) {
-    eventually(
-        () ->
-            assertThatCode(() -> answer(client.lock("x").acquireAsync()).close())
-                .doesNotThrowAnyException());
+    eventually(() ->
+        assertThatCode(() -> answer(client.lock("x").acquireAsync()).close())
+            .doesNotThrowAnyException());
   }
 
   /** Replaces all files at once, as Kubernetes does: by swapping a link to their directory. */

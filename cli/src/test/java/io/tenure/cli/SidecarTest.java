@@ -69,12 +69,11 @@ class SidecarTest {
       application.handle().destroyForcibly();
 
       assertThat(answer(next).isHeld()).isTrue();
-      eventually(
-          () -> {
-            assertThat(CommandProcess.err(output))
-                .contains("removed the entries of 'billing-1'", "[accounts]", "has died");
-            assertThat(directory.files()).hasSize(1);
-          });
+      eventually(() -> {
+        assertThat(CommandProcess.err(output))
+            .contains("removed the entries of 'billing-1'", "[accounts]", "has died");
+        assertThat(directory.files()).hasSize(1);
+      });
       sidecar.stop();
       assertThat(directory.files()).isEmpty();
     }

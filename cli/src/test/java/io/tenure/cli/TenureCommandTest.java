@@ -190,11 +190,10 @@ class TenureCommandTest {
     try {
       List<Callable<CommandResult>> raising =
           Stream.of("etcd", "consul", "zookeeper", "postgresql", "kubernetes")
-              .<Callable<CommandResult>>map(
-                  kind ->
-                      () ->
-                          CommandResult.command(
-                              "generation raise --namespace n --store " + kind + "://" + unused))
+              .<Callable<CommandResult>>map(kind ->
+                  () ->
+                      CommandResult.command(
+                          "generation raise --namespace n --store " + kind + "://" + unused))
               .toList();
       for (Future<CommandResult> future : threads.invokeAll(raising)) {
         CommandResult ran = future.get();

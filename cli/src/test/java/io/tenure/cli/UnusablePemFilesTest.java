@@ -138,10 +138,9 @@ class UnusablePemFilesTest {
     Path late = Files.createTempDirectory(directory, "late").resolve("late.pem");
     try (CoordinationClient client = CoordinationClient.create(Backend.connect(start + late))) {
       CompletableFuture<Lease> waiter = client.lock("x").acquireAsync();
-      eventually(
-          () ->
-              assertThat(failure(client.cells().getAsync("k")))
-                  .hasMessageContaining("there is no file " + late));
+      eventually(() ->
+          assertThat(failure(client.cells().getAsync("k")))
+              .hasMessageContaining("there is no file " + late));
 
       Files.createSymbolicLink(late, right);
 
@@ -156,11 +155,10 @@ class UnusablePemFilesTest {
     for (String secret : List.of(pem, body)) {
       Backend backend = Backend.connect(start + URLEncoder.encode(secret, UTF_8));
       try (CoordinationClient client = CoordinationClient.create(backend)) {
-        eventually(
-            () ->
-                assertThat(printed(failure(client.cells().getAsync("k"))))
-                    .contains("is not shown")
-                    .doesNotContain(body.substring(0, 16)));
+        eventually(() ->
+            assertThat(printed(failure(client.cells().getAsync("k"))))
+                .contains("is not shown")
+                .doesNotContain(body.substring(0, 16)));
       }
     }
   }

@@ -335,29 +335,28 @@ public final class RequestGroups<Q, A> {
     CompletableFuture.completedFuture(group.stream().map(Request::content).toList())
         .thenCompose(store)
         .thenApply(answers -> answers.subList(0, group.size()))
-        .whenComplete(
-            (answers, error) -> {
-              adaptSize(group.size(), error);
-              boolean lingers = error == null && lockstep.isPresent() && linger(group.size(), over);
-              for (int i = 0; i < group.size(); i++) {
-                Request<Q, A> request = group.get(i);
-                if (error == null) {
-                  request.answer().complete(answers.get(i));
-                } else if (group.size() > 1 && isNotDone(error)) {
-                  send(List.of(request), over);
-                } else {
-                  request.answer().completeExceptionally(error);
-                }
-              }
-              // A caller that receives its answer may send another request at once. Completing
-              // `over` lets the next group start, so do that only now, after all callers have their
-              // answers. Their new requests then share one group.
-              if (lingers && !over.isDone()) {
-                lockstep.orElseThrow().linger().execute(() -> over.complete(null));
-              } else {
-                over.complete(null);
-              }
-            });
+        .whenComplete((answers, error) -> {
+          adaptSize(group.size(), error);
+          boolean lingers = error == null && lockstep.isPresent() && linger(group.size(), over);
+          for (int i = 0; i < group.size(); i++) {
+            Request<Q, A> request = group.get(i);
+            if (error == null) {
+              request.answer().complete(answers.get(i));
+            } else if (group.size() > 1 && isNotDone(error)) {
+              send(List.of(request), over);
+            } else {
+              request.answer().completeExceptionally(error);
+            }
+          }
+          // A caller that receives its answer may send another request at once. Completing
+          // `over` lets the next group start, so do that only now, after all callers have their
+          // answers. Their new requests then share one group.
+          if (lingers && !over.isDone()) {
+            lockstep.orElseThrow().linger().execute(() -> over.complete(null));
+          } else {
+            over.complete(null);
+          }
+        });
   }
 
   /**

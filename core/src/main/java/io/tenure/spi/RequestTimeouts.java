@@ -98,9 +98,8 @@ public final class RequestTimeouts {
     } finally {
       lock.unlock();
     }
-    late.forEach(
-        answer ->
-            answer.completeExceptionally(
-                new TimeoutException("no answer within " + timeout.toMillis() + " ms")));
+    late.forEach(answer ->
+        answer.completeExceptionally(
+            new TimeoutException("no answer within " + timeout.toMillis() + " ms")));
   }
 }

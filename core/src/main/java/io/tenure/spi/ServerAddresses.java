@@ -54,11 +54,10 @@ public record ServerAddresses(List<String> servers, boolean tls) {
     int usual = secure ? tlsPort : plainPort;
     return new ServerAddresses(
         all.stream()
-            .map(
-                server ->
-                    server.group("host")
-                        + ":"
-                        + Objects.requireNonNullElse(server.group("port"), "" + usual))
+            .map(server ->
+                server.group("host")
+                    + ":"
+                    + Objects.requireNonNullElse(server.group("port"), "" + usual))
             .toList(),
         secure);
   }

@@ -56,10 +56,9 @@ class ClientLogTest {
   void aLoggerThatThrowsDoesNotEndTheLog() throws InterruptedException {
     CountDownLatch written = new CountDownLatch(1);
 
-    ClientLog.write(
-        () -> {
-          throw new IllegalStateException("for this test");
-        });
+    ClientLog.write(() -> {
+      throw new IllegalStateException("for this test");
+    });
     ClientLog.write(written::countDown);
 
     assertThat(written.await(BOUND_NANOS, TimeUnit.NANOSECONDS)).isTrue();

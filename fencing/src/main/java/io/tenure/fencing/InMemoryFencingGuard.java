@@ -98,11 +98,10 @@ public final class InMemoryFencingGuard {
     Objects.requireNonNull(token, "token");
     Objects.requireNonNull(write, "write");
     return mark(resource)
-        .locked(
-            highest -> {
-              highest.raise(token, HighWaterMark.NO_SEQUENCE);
-              return write.get();
-            });
+        .locked(highest -> {
+          highest.raise(token, HighWaterMark.NO_SEQUENCE);
+          return write.get();
+        });
   }
 
   /**
@@ -130,14 +129,13 @@ public final class InMemoryFencingGuard {
     HighWaterMark.checkSequence(token, sequence);
     Objects.requireNonNull(write, "write");
     return mark(resource)
-        .locked(
-            highest -> {
-              Admission admission = highest.raise(token, sequence);
-              if (admission == Admission.APPLY) {
-                write.run();
-              }
-              return admission;
-            });
+        .locked(highest -> {
+          Admission admission = highest.raise(token, sequence);
+          if (admission == Admission.APPLY) {
+            write.run();
+          }
+          return admission;
+        });
   }
 
   /**

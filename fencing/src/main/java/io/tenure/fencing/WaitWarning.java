@@ -36,14 +36,13 @@ final class WaitWarning {
     ended
         .copy()
         .completeOnTimeout(false, SLOW_SECONDS, TimeUnit.SECONDS)
-        .thenAccept(
-            hasEnded -> {
-              if (!hasEnded) {
-                if (throttle.tryPass()) {
-                  log.warn(format, resource, waitedSeconds);
-                }
-                warnLater(resource, ended, waitedSeconds + SLOW_SECONDS);
-              }
-            });
+        .thenAccept(hasEnded -> {
+          if (!hasEnded) {
+            if (throttle.tryPass()) {
+              log.warn(format, resource, waitedSeconds);
+            }
+            warnLater(resource, ended, waitedSeconds + SLOW_SECONDS);
+          }
+        });
   }
 }

@@ -42,12 +42,11 @@ abstract class AdmissionGroup extends DatabaseGroup {
     try (Connection tx = database.begin()) {
       assertThatExceptionOfType(StaleTokenException.class)
           .isThrownBy(() -> GUARD.admit(tx, ACCOUNT, FencingToken.of(0, 4)))
-          .satisfies(
-              refusal -> {
-                assertThat(refusal.resource()).isEqualTo(ACCOUNT);
-                assertThat(refusal.presented()).isEqualTo(FencingToken.of(0, 4));
-                assertThat(refusal.highWaterMark()).isEqualTo(FencingToken.of(0, 5));
-              });
+          .satisfies(refusal -> {
+            assertThat(refusal.resource()).isEqualTo(ACCOUNT);
+            assertThat(refusal.presented()).isEqualTo(FencingToken.of(0, 4));
+            assertThat(refusal.highWaterMark()).isEqualTo(FencingToken.of(0, 5));
+          });
     }
     assertThat(database.mark(ACCOUNT)).contains(FencingToken.of(0, 5));
   }
@@ -292,13 +291,12 @@ abstract class AdmissionGroup extends DatabaseGroup {
       List<Future<?>> created = new ArrayList<>();
       for (int i = 0; i < 4; i++) {
         created.add(
-            threads.submit(
-                () -> {
-                  try (Connection connection = database.connect()) {
-                    guard.createTable(connection);
-                  }
-                  return null;
-                }));
+            threads.submit(() -> {
+              try (Connection connection = database.connect()) {
+                guard.createTable(connection);
+              }
+              return null;
+            }));
       }
       for (Future<?> one : created) {
         one.get(20, TimeUnit.SECONDS);

@@ -93,11 +93,10 @@ abstract class ConcurrencyGroup extends DatabaseGroup {
         Connection newer = database.begin()) {
       admitAndWrite(older, ACCOUNT, 1);
       Future<?> sealed =
-          inOtherThread(
-              () -> {
-                GUARD.seal(newer, ACCOUNT, FencingToken.of(0, 2));
-                return newer;
-              });
+          inOtherThread(() -> {
+            GUARD.seal(newer, ACCOUNT, FencingToken.of(0, 2));
+            return newer;
+          });
       older.commit();
       sealed.get();
       assertThat(ledger(newer, ACCOUNT)).containsExactly(1L);
@@ -111,16 +110,15 @@ abstract class ConcurrencyGroup extends DatabaseGroup {
         Connection newer = database.begin(Connection.TRANSACTION_SERIALIZABLE)) {
       admitAndWrite(older, ACCOUNT, 1);
       Future<?> sealed =
-          inOtherThread(
-              () -> {
-                FencedDatabase.commit(
-                    newer,
-                    tx -> {
-                      GUARD.seal(tx, ACCOUNT, FencingToken.of(0, 2));
-                      return tx;
-                    });
-                return newer;
-              });
+          inOtherThread(() -> {
+            FencedDatabase.commit(
+                newer,
+                tx -> {
+                  GUARD.seal(tx, ACCOUNT, FencingToken.of(0, 2));
+                  return tx;
+                });
+            return newer;
+          });
       older.commit();
       sealed.get();
       assertThat(ledger(newer, ACCOUNT)).containsExactly(1L);
@@ -212,11 +210,10 @@ abstract class ConcurrencyGroup extends DatabaseGroup {
   }
 
   private Future<?> inOtherThread(Connection tx, long token) throws SQLException {
-    return inOtherThread(
-        () -> {
-          admitAndWrite(tx, ACCOUNT, token);
-          return tx;
-        });
+    return inOtherThread(() -> {
+      admitAndWrite(tx, ACCOUNT, token);
+      return tx;
+    });
   }
 
   /** Starts the work and returns when the database makes it wait. */

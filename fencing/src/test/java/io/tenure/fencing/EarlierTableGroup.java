@@ -50,14 +50,13 @@ abstract class EarlierTableGroup extends DatabaseGroup {
       List<Future<?>> started = new ArrayList<>();
       for (int i = 0; i < REPLICAS; i++) {
         started.add(
-            replicas.submit(
-                () -> {
-                  try (Connection connection = database.connect()) {
-                    start.await();
-                    guard.createTable(connection);
-                  }
-                  return null;
-                }));
+            replicas.submit(() -> {
+              try (Connection connection = database.connect()) {
+                start.await();
+                guard.createTable(connection);
+              }
+              return null;
+            }));
       }
       for (Future<?> replica : started) {
         replica.get();

@@ -54,12 +54,11 @@ abstract class FenceColumnGroup extends DatabaseGroup {
     setBalance(2, 900);
     assertThatExceptionOfType(StaleTokenException.class)
         .isThrownBy(() -> setBalance(1, 800))
-        .satisfies(
-            refusal -> {
-              assertThat(refusal.resource()).isEqualTo("account.fence");
-              assertThat(refusal.presented()).isEqualTo(FencingToken.of(0, 1));
-              assertThat(refusal.highWaterMark()).isEqualTo(FencingToken.of(0, 2));
-            });
+        .satisfies(refusal -> {
+          assertThat(refusal.resource()).isEqualTo("account.fence");
+          assertThat(refusal.presented()).isEqualTo(FencingToken.of(0, 1));
+          assertThat(refusal.highWaterMark()).isEqualTo(FencingToken.of(0, 2));
+        });
     assertThat(setBalance(2, 700)).isEqualTo(1);
     assertThat(account()).isEqualTo("700 by 2");
   }
@@ -143,13 +142,12 @@ abstract class FenceColumnGroup extends DatabaseGroup {
     setBalance(2, 900);
     try (Connection connection = database.connect()) {
       assertThatExceptionOfType(StaleTokenException.class)
-          .isThrownBy(
-              () ->
-                  FENCE.update(
-                      connection,
-                      FencingToken.of(0, 1),
-                      part("balance = balance - ?", 100),
-                      part("id = ? OR id = ?", 42, 43)));
+          .isThrownBy(() ->
+              FENCE.update(
+                  connection,
+                  FencingToken.of(0, 1),
+                  part("balance = balance - ?", 100),
+                  part("id = ? OR id = ?", 42, 43)));
     }
     assertThat(account()).isEqualTo("900 by 2");
   }
@@ -205,11 +203,10 @@ abstract class FenceColumnGroup extends DatabaseGroup {
   private static void assertSerializationFailure(ThrowingCallable statement) {
     assertThatExceptionOfType(SQLException.class)
         .isThrownBy(statement)
-        .satisfies(
-            failure ->
-                assertThat(FencedDatabase.isSerializationFailure(failure))
-                    .as(failure.getSQLState())
-                    .isTrue());
+        .satisfies(failure ->
+            assertThat(FencedDatabase.isSerializationFailure(failure))
+                .as(failure.getSQLState())
+                .isTrue());
   }
 
   private boolean setBalanceInTransaction(int isolation, long token) throws SQLException {

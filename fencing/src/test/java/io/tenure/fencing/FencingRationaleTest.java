@@ -136,10 +136,8 @@ class FencingRationaleTest {
     guard.seal(RESOURCE, FencingToken.of(0, 2));
     int readByNewHolder = last(balance);
     assertThatExceptionOfType(StaleTokenException.class)
-        .isThrownBy(
-            () ->
-                guard.admit(
-                    RESOURCE, FencingToken.of(0, 1), () -> balance.add(last(balance) + 50)));
+        .isThrownBy(() ->
+            guard.admit(RESOURCE, FencingToken.of(0, 1), () -> balance.add(last(balance) + 50)));
     guard.admit(RESOURCE, FencingToken.of(0, 2), () -> balance.add(readByNewHolder - 30));
 
     assertThat(balance).containsExactly(100, 70);

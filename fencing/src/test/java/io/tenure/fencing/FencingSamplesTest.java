@@ -91,15 +91,13 @@ class FencingSamplesTest {
         new TransactionTemplate(new DataSourceTransactionManager(dataSource));
     tx.commit();
     tx.setAutoCommit(true);
-    transactions.executeWithoutResult(
-        status -> {
-          jdbc.execute(
-              (Connection tx) -> {
-                guard.admit(tx, "accounts/42", lease.token());
-                return true;
-              });
-          jdbc.update("UPDATE account SET balance = balance - ? WHERE id = ?", 100, 42);
-        });
+    transactions.executeWithoutResult(status -> {
+      jdbc.execute((Connection tx) -> {
+        guard.admit(tx, "accounts/42", lease.token());
+        return true;
+      });
+      jdbc.update("UPDATE account SET balance = balance - ? WHERE id = ?", 100, 42);
+    });
     assertThat(readBalance(tx)).isEqualTo(900);
     assertThat(guard.highWaterMark(tx, "accounts/42")).contains(lease.token());
   }

@@ -105,11 +105,10 @@ class FencingVerifierTest {
   void anInterruptEndsTheWaitingAndStaysSet() throws Exception {
     AdmittedRequest older = verifier.admit(NAME, claim(5));
     Future<Boolean> interrupted =
-        startWaiting(
-            () -> {
-              assertThat(refusal(claim(6)).reason()).isEqualTo(Reason.UNCHECKED);
-              return Thread.interrupted();
-            });
+        startWaiting(() -> {
+          assertThat(refusal(claim(6)).reason()).isEqualTo(Reason.UNCHECKED);
+          return Thread.interrupted();
+        });
     waiter.get().interrupt();
     assertThat(interrupted.get(20, TimeUnit.SECONDS)).isTrue();
     older.close();
@@ -237,11 +236,10 @@ class FencingVerifierTest {
     InMemoryFencingGuard stored = new InMemoryFencingGuard();
     FencingVerifier forgetful =
         FencingVerifier.builder()
-            .marksIn(
-                claim -> {
-                  stored.admit(claim.name(), claim.token());
-                  return Admission.APPLY;
-                })
+            .marksIn(claim -> {
+              stored.admit(claim.name(), claim.token());
+              return Admission.APPLY;
+            })
             .waitForOlderRequests(Duration.ZERO)
             .build();
 
@@ -264,10 +262,9 @@ class FencingVerifierTest {
   void marksThatFailRefuseEveryRequestWithoutDelay() {
     FencingVerifier broken =
         FencingVerifier.builder()
-            .marksIn(
-                claim -> {
-                  throw new IllegalStateException("planned");
-                })
+            .marksIn(claim -> {
+              throw new IllegalStateException("planned");
+            })
             .waitForOlderRequests(Duration.ZERO)
             .build();
     for (long token : new long[] {1, 2}) {
@@ -331,11 +328,10 @@ class FencingVerifierTest {
   private <T> Future<T> startWaiting(Callable<T> call) {
     waiter.set(null);
     Future<T> started =
-        otherThreads.submit(
-            () -> {
-              waiter.set(Thread.currentThread());
-              return call.call();
-            });
+        otherThreads.submit(() -> {
+          waiter.set(Thread.currentThread());
+          return call.call();
+        });
     await(() -> waiter.get() != null && waiter.get().getState() == Thread.State.TIMED_WAITING);
     return started;
   }

@@ -73,14 +73,13 @@ abstract class GuardedDatabaseGroup extends DatabaseGroup {
     guarded = guarded.withTable("marks").createTable();
     IOException failure = new IOException();
 
-    assertThatThrownBy(
-            () ->
-                guarded.run(
-                    lease,
-                    tx -> {
-                      write(tx, ACCOUNT, 4);
-                      throw failure;
-                    }))
+    assertThatThrownBy(() ->
+            guarded.run(
+                lease,
+                tx -> {
+                  write(tx, ACCOUNT, 4);
+                  throw failure;
+                }))
         .isSameAs(failure);
     assertThat(connection.getAutoCommit()).isEqualTo(autoCommit);
     writeOnce();
@@ -116,14 +115,13 @@ abstract class GuardedDatabaseGroup extends DatabaseGroup {
 
   @Test
   void refusesALeaseThatEndsDuringOrBeforeTheWork() throws SQLException {
-    assertThatThrownBy(
-            () ->
-                guarded.run(
-                    lease,
-                    tx -> {
-                      write(tx, ACCOUNT, 5);
-                      lease.close();
-                    }))
+    assertThatThrownBy(() ->
+            guarded.run(
+                lease,
+                tx -> {
+                  write(tx, ACCOUNT, 5);
+                  lease.close();
+                }))
         .isInstanceOf(LeaseLostException.class);
     assertThatThrownBy(() -> guarded.run(lease, tx -> fail("the work ran")))
         .isInstanceOf(LeaseLostException.class);
@@ -133,15 +131,14 @@ abstract class GuardedDatabaseGroup extends DatabaseGroup {
 
   @Test
   void admitsAgainInCaseTheTransactionHasEnded() throws SQLException {
-    assertThatThrownBy(
-            () ->
-                guarded.run(
-                    lease,
-                    tx -> {
-                      connection.rollback(); // The server does this after a deadlock.
-                      database.commitAdmitted(ACCOUNT, 6);
-                      write(tx, ACCOUNT, 5);
-                    }))
+    assertThatThrownBy(() ->
+            guarded.run(
+                lease,
+                tx -> {
+                  connection.rollback(); // The server does this after a deadlock.
+                  database.commitAdmitted(ACCOUNT, 6);
+                  write(tx, ACCOUNT, 5);
+                }))
         .isInstanceOf(StaleTokenException.class);
 
     assertThat(database.ledger(ACCOUNT)).containsExactly(6L);
@@ -180,14 +177,13 @@ abstract class GuardedDatabaseGroup extends DatabaseGroup {
   void aFailedRollbackCommitsNothingAndHidesNoFailure() throws SQLException {
     failAt("rollback", "HY000");
 
-    assertThatThrownBy(
-            () ->
-                guarded.run(
-                    lease,
-                    tx -> {
-                      write(tx, ACCOUNT, 5);
-                      throw new StackOverflowError();
-                    }))
+    assertThatThrownBy(() ->
+            guarded.run(
+                lease,
+                tx -> {
+                  write(tx, ACCOUNT, 5);
+                  throw new StackOverflowError();
+                }))
         .isInstanceOf(StackOverflowError.class);
 
     assertThat(database.ledger(ACCOUNT)).isEmpty();

@@ -149,11 +149,10 @@ class HttpClaimFilterTest {
 
   @Test
   void aRequestThatNeverEndsIsMadeToFailByANewerToken() throws Exception {
-    serveStuck(
-        exchange -> {
-          slowBegan.countDown();
-          handle(exchange);
-        });
+    serveStuck(exchange -> {
+      slowBegan.countDown();
+      handle(exchange);
+    });
     try (Socket stuck = open("half", 100)) {
       assertNewerTokenIsAdmitted();
       stuck.setSoTimeout(20_000);
@@ -163,19 +162,18 @@ class HttpClaimFilterTest {
 
   @Test
   void aResponseThatIsNeverReadDoesNotHoldUpANewerToken() throws Exception {
-    serveStuck(
-        exchange -> {
-          if (exchange.getRequestBody().readAllBytes().length == 2) {
-            executed.add("R2 by b");
-            exchange.sendResponseHeaders(204, -1);
-            return;
-          }
-          exchange.sendResponseHeaders(200, 0);
-          while (true) {
-            exchange.getResponseBody().write(new byte[1 << 20]);
-            slowBegan.countDown();
-          }
-        });
+    serveStuck(exchange -> {
+      if (exchange.getRequestBody().readAllBytes().length == 2) {
+        executed.add("R2 by b");
+        exchange.sendResponseHeaders(204, -1);
+        return;
+      }
+      exchange.sendResponseHeaders(200, 0);
+      while (true) {
+        exchange.getResponseBody().write(new byte[1 << 20]);
+        slowBegan.countDown();
+      }
+    });
     try (Socket stuck = open("all", 3)) {
       assertNewerTokenIsAdmitted();
       assertThat(stuck.isConnected()).isTrue();

@@ -77,9 +77,8 @@ abstract class IdleLimitGroup extends DatabaseGroup {
   @Test
   void namesTheSetterIfALibraryWrapsTheError() throws SQLException {
     assertThat(
-            failureAfterIdling(
-                tx ->
-                    new JdbcTemplate(new SingleConnectionDataSource(tx, true)).execute("SELECT 1")))
+            failureAfterIdling(tx ->
+                new JdbcTemplate(new SingleConnectionDataSource(tx, true)).execute("SELECT 1")))
         .hasStackTraceContaining("withIdleLimit");
   }
 
@@ -88,15 +87,13 @@ abstract class IdleLimitGroup extends DatabaseGroup {
     database.commitAdmitted(ACCOUNT, 4);
     try (var pool = Pools.of(database, 1, true)) {
       var guarded = GuardedDatabase.using(pool).withIdleLimit(Duration.ofSeconds(1));
-      return catchThrowable(
-          () ->
-              guarded.run(
-                  lease,
-                  tx -> {
-                    database.commitAdmitted(
-                        ACCOUNT, 6); // This waits until the server has ended tx.
-                    rest.run(tx);
-                  }));
+      return catchThrowable(() ->
+          guarded.run(
+              lease,
+              tx -> {
+                database.commitAdmitted(ACCOUNT, 6); // This waits until the server has ended tx.
+                rest.run(tx);
+              }));
     }
   }
 }

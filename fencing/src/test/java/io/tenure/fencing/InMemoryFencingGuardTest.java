@@ -41,12 +41,11 @@ class InMemoryFencingGuardTest {
     guard.admit(CACHE, FencingToken.of(0, 2), () -> written.add("new"));
     assertThatExceptionOfType(StaleTokenException.class)
         .isThrownBy(() -> guard.admit(CACHE, FencingToken.of(0, 1), () -> written.add("old")))
-        .satisfies(
-            refusal -> {
-              assertThat(refusal.resource()).isEqualTo(CACHE);
-              assertThat(refusal.presented()).isEqualTo(FencingToken.of(0, 1));
-              assertThat(refusal.highWaterMark()).isEqualTo(FencingToken.of(0, 2));
-            });
+        .satisfies(refusal -> {
+          assertThat(refusal.resource()).isEqualTo(CACHE);
+          assertThat(refusal.presented()).isEqualTo(FencingToken.of(0, 1));
+          assertThat(refusal.highWaterMark()).isEqualTo(FencingToken.of(0, 2));
+        });
     assertThat(written).containsExactly("new");
   }
 
@@ -70,15 +69,14 @@ class InMemoryFencingGuardTest {
   @Test
   void usesTheNumberUpWhenTheWriteThrows() {
     assertThatIllegalStateException()
-        .isThrownBy(
-            () ->
-                guard.admitOnce(
-                    CACHE,
-                    FencingToken.of(0, 2),
-                    1,
-                    () -> {
-                      throw new IllegalStateException("planned");
-                    }))
+        .isThrownBy(() ->
+            guard.admitOnce(
+                CACHE,
+                FencingToken.of(0, 2),
+                1,
+                () -> {
+                  throw new IllegalStateException("planned");
+                }))
         .withMessage("planned");
     assertThat(guard.admitOnce(CACHE, FencingToken.of(0, 2), 1, () -> {}))
         .isEqualTo(Admission.APPLIED_BEFORE);
@@ -117,14 +115,13 @@ class InMemoryFencingGuardTest {
   void keepsTheMarkWhenTheWriteThrows() {
     IllegalArgumentException broken = new IllegalArgumentException("broken write");
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                guard.admit(
-                    CACHE,
-                    FencingToken.of(0, 2),
-                    () -> {
-                      throw broken;
-                    }))
+        .isThrownBy(() ->
+            guard.admit(
+                CACHE,
+                FencingToken.of(0, 2),
+                () -> {
+                  throw broken;
+                }))
         .isSameAs(broken);
     assertRefused(1);
     guard.admit(CACHE, FencingToken.of(0, 2));
@@ -133,12 +130,11 @@ class InMemoryFencingGuardTest {
   @Test
   void refusesToAdmitToAResourceFromInsideItsOwnWrite() {
     assertThatIllegalStateException()
-        .isThrownBy(
-            () ->
-                guard.admit(
-                    CACHE,
-                    FencingToken.of(0, 1),
-                    () -> guard.<String>admit(CACHE, FencingToken.of(0, 2), () -> "inner")))
+        .isThrownBy(() ->
+            guard.admit(
+                CACHE,
+                FencingToken.of(0, 1),
+                () -> guard.<String>admit(CACHE, FencingToken.of(0, 2), () -> "inner")))
         .withMessage(
             "this thread is inside a write of resource 'cache/7', and a write cannot call"
                 + " seal or admit for its own resource");
@@ -151,16 +147,15 @@ class InMemoryFencingGuardTest {
     CountDownLatch mayFinish = new CountDownLatch(1);
     List<String> written = new ArrayList<>();
     Future<?> older =
-        otherThreads.submit(
-            () ->
-                guard.admit(
-                    CACHE,
-                    FencingToken.of(0, 1),
-                    () -> {
-                      writing.countDown();
-                      await(mayFinish);
-                      return written.add("old");
-                    }));
+        otherThreads.submit(() ->
+            guard.admit(
+                CACHE,
+                FencingToken.of(0, 1),
+                () -> {
+                  writing.countDown();
+                  await(mayFinish);
+                  return written.add("old");
+                }));
     await(writing);
     Thread newer =
         new Thread(() -> guard.admit(CACHE, FencingToken.of(0, 2), () -> written.add("new")));

@@ -29,18 +29,17 @@ abstract class LentConnectionGroup extends DatabaseGroup {
 
   @Test
   void onlyTheEndOfTheCallCommits() throws SQLException {
-    run(
-        tx -> {
-          write(tx, ACCOUNT, 1);
-          tx.commit();
-          tx.setAutoCommit(true);
-          tx.setReadOnly(true);
-          tx.setTransactionIsolation(tx.getTransactionIsolation());
-          tx.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
-          tx.close();
-          write(tx, ACCOUNT, 2);
-          assertThat(database.ledger(ACCOUNT)).isEmpty();
-        });
+    run(tx -> {
+      write(tx, ACCOUNT, 1);
+      tx.commit();
+      tx.setAutoCommit(true);
+      tx.setReadOnly(true);
+      tx.setTransactionIsolation(tx.getTransactionIsolation());
+      tx.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
+      tx.close();
+      write(tx, ACCOUNT, 2);
+      assertThat(database.ledger(ACCOUNT)).isEmpty();
+    });
 
     assertThat(database.ledger(ACCOUNT)).containsExactly(1L, 2L);
   }
@@ -71,13 +70,12 @@ abstract class LentConnectionGroup extends DatabaseGroup {
 
   @Test
   void savepointsPassThrough() throws SQLException {
-    run(
-        tx -> {
-          write(tx, ACCOUNT, 1);
-          Savepoint item = tx.setSavepoint();
-          write(tx, ACCOUNT, 2);
-          tx.rollback(item);
-        });
+    run(tx -> {
+      write(tx, ACCOUNT, 1);
+      Savepoint item = tx.setSavepoint();
+      write(tx, ACCOUNT, 2);
+      tx.rollback(item);
+    });
 
     assertThat(database.ledger(ACCOUNT)).containsExactly(1L);
   }
@@ -85,12 +83,11 @@ abstract class LentConnectionGroup extends DatabaseGroup {
   @Test
   void keepsUnwrapAndTheDriversInterfaces() throws SQLException {
     try (Connection plain = database.connect()) {
-      run(
-          tx -> {
-            assertThat(plain.getClass().getInterfaces()).allMatch(type -> type.isInstance(tx));
-            assertThat(tx.unwrap(plain.getClass())).hasSameClassAs(plain);
-            assertThat(List.of(tx).indexOf(tx)).isZero();
-          });
+      run(tx -> {
+        assertThat(plain.getClass().getInterfaces()).allMatch(type -> type.isInstance(tx));
+        assertThat(tx.unwrap(plain.getClass())).hasSameClassAs(plain);
+        assertThat(List.of(tx).indexOf(tx)).isZero();
+      });
     }
   }
 }

@@ -93,10 +93,9 @@ class LostInsertTest {
     for (String state : new String[] {"42000", null}) {
       SQLException failure = new SQLException("for this test", state);
       WatchedConnection watched =
-          failingToInsert(
-              step -> {
-                throw failure;
-              });
+          failingToInsert(step -> {
+            throw failure;
+          });
       try (Connection tx = watched.proxy()) {
         assertThatExceptionOfType(SQLException.class)
             .isThrownBy(() -> FencedDatabase.GUARD.admit(tx, NAME, TOKEN))
@@ -110,10 +109,9 @@ class LostInsertTest {
   void aRowThatCanNeitherBeSeenNorInsertedEndsTheFourthAttempt() throws SQLException {
     SQLException violation = new SQLException("for this test", "23505");
     WatchedConnection watched =
-        failingToInsert(
-            step -> {
-              throw violation;
-            });
+        failingToInsert(step -> {
+          throw violation;
+        });
     try (Connection tx = watched.proxy()) {
       assertThatExceptionOfType(SQLTransactionRollbackException.class)
           .isThrownBy(() -> FencedDatabase.GUARD.admit(tx, NAME, TOKEN))

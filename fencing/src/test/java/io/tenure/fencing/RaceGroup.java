@@ -76,12 +76,11 @@ abstract class RaceGroup extends DatabaseGroup {
       String resource = "race-" + race;
       Collections.shuffle(tokens, random);
       List<Boolean> outcomes =
-          race(
-              contender ->
-                  contend(
-                      contender,
-                      isolation,
-                      tx -> FencedDatabase.admitAndWrite(tx, resource, tokens.get(contender))));
+          race(contender ->
+              contend(
+                  contender,
+                  isolation,
+                  tx -> FencedDatabase.admitAndWrite(tx, resource, tokens.get(contender))));
       List<Long> admitted = new ArrayList<>();
       for (int i = 0; i < CONTENDERS; i++) {
         if (outcomes.get(i)) {
@@ -121,12 +120,11 @@ abstract class RaceGroup extends DatabaseGroup {
     for (int race = 0; race < server().races(); race++) {
       String resource = "race-" + race;
       List<Boolean> outcomes =
-          race(
-              contender ->
-                  contend(
-                      contender,
-                      isolation,
-                      tx -> GUARD.seal(tx, resource, FencingToken.of(0, contender + 1))));
+          race(contender ->
+              contend(
+                  contender,
+                  isolation,
+                  tx -> GUARD.seal(tx, resource, FencingToken.of(0, contender + 1))));
       assertThat(outcomes).last().isEqualTo(true);
       assertThat(database.mark(resource)).contains(FencingToken.of(0, CONTENDERS));
     }
@@ -138,16 +136,14 @@ abstract class RaceGroup extends DatabaseGroup {
     connect(Connection.TRANSACTION_REPEATABLE_READ);
     for (int race = 0; race < server().races(); race++) {
       String prefix = "race-" + race + "/";
-      race(
-          contender ->
-              transact(
-                  contender,
-                  tx -> {
-                    assertThatNoException()
-                        .isThrownBy(
-                            () -> GUARD.admit(tx, prefix + contender, FencingToken.of(0, 1)));
-                    return true;
-                  }));
+      race(contender ->
+          transact(
+              contender,
+              tx -> {
+                assertThatNoException()
+                    .isThrownBy(() -> GUARD.admit(tx, prefix + contender, FencingToken.of(0, 1)));
+                return true;
+              }));
       for (int contender = 0; contender < CONTENDERS; contender++) {
         assertThat(database.mark(prefix + contender)).contains(FencingToken.of(0, 1));
       }
@@ -167,11 +163,10 @@ abstract class RaceGroup extends DatabaseGroup {
     for (int i = 0; i < CONTENDERS; i++) {
       int contender = i;
       running.add(
-          threads.submit(
-              () -> {
-                start.await(20, TimeUnit.SECONDS);
-                return contention.run(contender);
-              }));
+          threads.submit(() -> {
+            start.await(20, TimeUnit.SECONDS);
+            return contention.run(contender);
+          }));
     }
     List<T> outcomes = new ArrayList<>();
     for (Future<T> one : running) {

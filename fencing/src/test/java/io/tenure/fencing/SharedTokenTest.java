@@ -72,14 +72,13 @@ class SharedTokenTest {
   void atAReceiverOfClaimsAnOlderSharedTokenIsRefusedByANewerExclusiveOneOnly()
       throws SQLException {
     FencingVerifier verifier = FencingVerifier.builder().marksInMemory().build();
-    followsTheRule(
-        token -> {
-          try {
-            verifier.admit(NAME, claim(token)).close();
-          } catch (ClaimRefusedException e) {
-            throw new StaleTokenException(NAME, token, e.expected().orElseThrow());
-          }
-        });
+    followsTheRule(token -> {
+      try {
+        verifier.admit(NAME, claim(token)).close();
+      } catch (ClaimRefusedException e) {
+        throw new StaleTokenException(NAME, token, e.expected().orElseThrow());
+      }
+    });
   }
 
   @Test
@@ -96,20 +95,18 @@ class SharedTokenTest {
           boolean once = !token.isShared() && random.nextBoolean();
           long sequence = 1 + random.nextInt(3);
           String inMemory =
-              outcome(
-                  () ->
-                      once
-                          ? memory.admitOnce(name, token, sequence, () -> {})
-                          : memory.<Object>admit(name, token, () -> Admission.APPLY));
+              outcome(() ->
+                  once
+                      ? memory.admitOnce(name, token, sequence, () -> {})
+                      : memory.<Object>admit(name, token, () -> Admission.APPLY));
           String inTable =
-              outcome(
-                  () -> {
-                    if (once) {
-                      return TABLE.admitOnce(tx, name, token, sequence);
-                    }
-                    TABLE.admit(tx, name, token);
-                    return Admission.APPLY;
-                  });
+              outcome(() -> {
+                if (once) {
+                  return TABLE.admitOnce(tx, name, token, sequence);
+                }
+                TABLE.admit(tx, name, token);
+                return Admission.APPLY;
+              });
           steps.add(token + (once ? "/" + sequence : "") + " " + inMemory);
           assertThat(inTable).as("after %s", steps).isEqualTo(inMemory);
         }

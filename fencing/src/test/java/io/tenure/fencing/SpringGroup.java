@@ -58,11 +58,10 @@ abstract class SpringGroup extends DatabaseGroup {
   void admissionAndWritesOfAllKindsAreOneTransaction(int isolation) throws SQLException {
     TransactionTemplate template = transactions(isolation);
     template.executeWithoutResult(status -> admitAndWrite(1));
-    template.executeWithoutResult(
-        status -> {
-          admitAndWrite(2);
-          status.setRollbackOnly();
-        });
+    template.executeWithoutResult(status -> {
+      admitAndWrite(2);
+      status.setRollbackOnly();
+    });
     assertThat(database.mark(ACCOUNT)).contains(FencingToken.of(0, 1));
     assertThat(database.ledger(ACCOUNT)).containsExactly(1L);
 
@@ -74,13 +73,11 @@ abstract class SpringGroup extends DatabaseGroup {
   void aRefusalRollsBackWhatTheTransactionHasWrittenBefore() throws SQLException {
     database.commitAdmitted(ACCOUNT, 2);
     assertThatExceptionOfType(StaleTokenException.class)
-        .isThrownBy(
-            () ->
-                transactions.executeWithoutResult(
-                    status -> {
-                      writeByTemplate("audit", 1);
-                      admitAndWrite(1);
-                    }));
+        .isThrownBy(() ->
+            transactions.executeWithoutResult(status -> {
+              writeByTemplate("audit", 1);
+              admitAndWrite(1);
+            }));
     assertThat(database.ledger("audit")).isEmpty();
     assertThat(database.ledger(ACCOUNT)).containsExactly(2L);
   }
@@ -89,11 +86,9 @@ abstract class SpringGroup extends DatabaseGroup {
   void aWriteThatComesAgainIsAppliedOnce() throws SQLException {
     for (Admission expected : List.of(Admission.APPLY, Admission.APPLIED_BEFORE)) {
       Admission admission =
-          transactions.execute(
-              status ->
-                  jdbc.execute(
-                      (ConnectionCallback<Admission>)
-                          tx -> OnceGroup.applyOnce(tx, ACCOUNT, 5, 1)));
+          transactions.execute(status ->
+              jdbc.execute(
+                  (ConnectionCallback<Admission>) tx -> OnceGroup.applyOnce(tx, ACCOUNT, 5, 1)));
       assertThat(admission).isEqualTo(expected);
     }
     assertThat(database.ledger(ACCOUNT)).containsExactly(5L);
@@ -104,13 +99,12 @@ abstract class SpringGroup extends DatabaseGroup {
     database.commitAdmitted(ACCOUNT, 1);
     TransactionTemplate ofItsOwn = transactions(Connection.TRANSACTION_READ_COMMITTED);
     ofItsOwn.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
-    transactions.executeWithoutResult(
-        outer -> {
-          writeByTemplate("audit", 2);
-          ofItsOwn.executeWithoutResult(
-              status -> inTransaction(tx -> GUARD.seal(tx, ACCOUNT, FencingToken.of(0, 2))));
-          outer.setRollbackOnly();
-        });
+    transactions.executeWithoutResult(outer -> {
+      writeByTemplate("audit", 2);
+      ofItsOwn.executeWithoutResult(
+          status -> inTransaction(tx -> GUARD.seal(tx, ACCOUNT, FencingToken.of(0, 2))));
+      outer.setRollbackOnly();
+    });
     assertThat(database.ledger("audit")).isEmpty();
     assertThat(database.mark(ACCOUNT)).contains(FencingToken.of(0, 2));
     assertThatExceptionOfType(StaleTokenException.class)
@@ -119,18 +113,17 @@ abstract class SpringGroup extends DatabaseGroup {
 
   @Test
   void aConnectionFromTheTransactionsDataSourceIsThatOfTheTransaction() throws SQLException {
-    transactions.executeWithoutResult(
-        status -> {
-          Connection tx = DataSourceUtils.getConnection(pool);
-          try {
-            FencedDatabase.admitAndWrite(tx, ACCOUNT, 1);
-          } catch (SQLException e) {
-            throw new AssertionError(e);
-          } finally {
-            DataSourceUtils.releaseConnection(tx, pool);
-          }
-          status.setRollbackOnly();
-        });
+    transactions.executeWithoutResult(status -> {
+      Connection tx = DataSourceUtils.getConnection(pool);
+      try {
+        FencedDatabase.admitAndWrite(tx, ACCOUNT, 1);
+      } catch (SQLException e) {
+        throw new AssertionError(e);
+      } finally {
+        DataSourceUtils.releaseConnection(tx, pool);
+      }
+      status.setRollbackOnly();
+    });
     assertThat(database.mark(ACCOUNT)).isEmpty();
     assertThat(database.ledger(ACCOUNT)).isEmpty();
   }
@@ -138,20 +131,19 @@ abstract class SpringGroup extends DatabaseGroup {
   @Test
   void aProxyThatKnowsTransactionsServesCodeThatKnowsNothingOfSpring() throws SQLException {
     TransactionAwareDataSourceProxy proxy = new TransactionAwareDataSourceProxy(pool);
-    transactions.executeWithoutResult(
-        status -> {
-          try {
-            try (Connection tx = proxy.getConnection()) {
-              GUARD.admit(tx, ACCOUNT, FencingToken.of(0, 1));
-            }
-            try (Connection tx = proxy.getConnection()) {
-              write(tx, ACCOUNT, 1);
-            }
-          } catch (SQLException e) {
-            throw new AssertionError(e);
-          }
-          status.setRollbackOnly();
-        });
+    transactions.executeWithoutResult(status -> {
+      try {
+        try (Connection tx = proxy.getConnection()) {
+          GUARD.admit(tx, ACCOUNT, FencingToken.of(0, 1));
+        }
+        try (Connection tx = proxy.getConnection()) {
+          write(tx, ACCOUNT, 1);
+        }
+      } catch (SQLException e) {
+        throw new AssertionError(e);
+      }
+      status.setRollbackOnly();
+    });
     assertThat(database.mark(ACCOUNT)).isEmpty();
     assertThat(database.ledger(ACCOUNT)).isEmpty();
   }
@@ -170,17 +162,14 @@ abstract class SpringGroup extends DatabaseGroup {
     database.commitAdmitted(ACCOUNT, 1);
     TransactionTemplate snapshot = transactions(server().snapshotIsolation());
     assertThatExceptionOfType(ConcurrencyFailureException.class)
-        .isThrownBy(
-            () ->
-                snapshot.executeWithoutResult(
-                    status -> {
-                      inTransaction(
-                          tx -> {
-                            assertThat(FencedDatabase.ledger(tx, ACCOUNT)).containsExactly(1L);
-                            database.commitAdmitted(ACCOUNT, 2);
-                          });
-                      admitAndWrite(1);
-                    }));
+        .isThrownBy(() ->
+            snapshot.executeWithoutResult(status -> {
+              inTransaction(tx -> {
+                assertThat(FencedDatabase.ledger(tx, ACCOUNT)).containsExactly(1L);
+                database.commitAdmitted(ACCOUNT, 2);
+              });
+              admitAndWrite(1);
+            }));
     assertThatExceptionOfType(StaleTokenException.class)
         .isThrownBy(() -> snapshot.executeWithoutResult(status -> admitAndWrite(1)));
     assertThat(database.ledger(ACCOUNT)).containsExactly(1L, 2L);
@@ -200,10 +189,9 @@ abstract class SpringGroup extends DatabaseGroup {
   }
 
   private void inTransaction(Statements statements) {
-    jdbc.execute(
-        (Connection tx) -> {
-          statements.run(tx);
-          return true;
-        });
+    jdbc.execute((Connection tx) -> {
+      statements.run(tx);
+      return true;
+    });
   }
 }

@@ -52,11 +52,10 @@ class WaitWarningTest {
       database.commitAdmitted("reports", 1);
       FencedDatabase.admitAndWrite(frozen, "reports", 1);
       FutureTask<List<Long>> successor =
-          new FutureTask<>(
-              () -> {
-                database.commitAdmitted("reports", 2);
-                return database.ledger("reports");
-              });
+          new FutureTask<>(() -> {
+            database.commitAdmitted("reports", 2);
+            return database.ledger("reports");
+          });
       new Thread(successor).start();
 
       assertThat(awaitLine("'reports' has waited"))

@@ -41,16 +41,15 @@ final class Browser {
   /** Passes on the answer to a step, or looks at the name's bucket if the store is paused. */
   <T> CompletableFuture<T> ifPaused(
       CompletableFuture<T> step, String name, Function<Bucket, T> look) {
-    return step.exceptionallyCompose(
-        failure -> {
-          if (!(Stages.unwrap(failure) instanceof Paused)) {
-            return failedFuture(failure);
-          }
-          AtomicReference<Bucket> found = new AtomicReference<>(Bucket.EMPTY);
-          List<String> key = List.of(context.keys.bucketOf(name));
-          return limited(answer -> readPages(key, buckets(found::set), answer))
-              .thenApply(read -> look.apply(found.get()));
-        });
+    return step.exceptionallyCompose(failure -> {
+      if (!(Stages.unwrap(failure) instanceof Paused)) {
+        return failedFuture(failure);
+      }
+      AtomicReference<Bucket> found = new AtomicReference<>(Bucket.EMPTY);
+      List<String> key = List.of(context.keys.bucketOf(name));
+      return limited(answer -> readPages(key, buckets(found::set), answer))
+          .thenApply(read -> look.apply(found.get()));
+    });
   }
 
   /** Shows the buckets to a visitor on the lane, with only one page in memory at a time. */
@@ -80,29 +79,24 @@ final class Browser {
 
   private CompletableFuture<Boolean> scanRecords(
       List<String> keys, BiConsumer<String, Stored> visitor) {
-    return limited(
-        answer ->
-            layout
-                .prepare()
-                .exceptionallyCompose(
-                    e ->
-                        Stages.unwrap(e) instanceof Paused
-                            ? completedFuture(true)
-                            : failedFuture(e))
-                .thenCompose(prepared -> readPages(keys, visitor, answer)));
+    return limited(answer ->
+        layout
+            .prepare()
+            .exceptionallyCompose(
+                e -> Stages.unwrap(e) instanceof Paused ? completedFuture(true) : failedFuture(e))
+            .thenCompose(prepared -> readPages(keys, visitor, answer)));
   }
 
   private CompletableFuture<Boolean> limited(
       Function<CompletableFuture<Boolean>, CompletableFuture<Boolean>> reads) {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    context.lane.execute(
-        () -> {
-          context.limit(answer, () -> Outcome.NOT_DONE);
-          Stages.whenDone(
-              reads.apply(answer),
-              answer::complete,
-              e -> answer.completeExceptionally(notDone(context.failure(e, Outcome.NOT_DONE))));
-        });
+    context.lane.execute(() -> {
+      context.limit(answer, () -> Outcome.NOT_DONE);
+      Stages.whenDone(
+          reads.apply(answer),
+          answer::complete,
+          e -> answer.completeExceptionally(notDone(context.failure(e, Outcome.NOT_DONE))));
+    });
     return answer;
   }
 
@@ -123,10 +117,9 @@ final class Browser {
     keys.subList(0, size).forEach(key -> page.put(key, 0L));
     return requests
         .read(false, page)
-        .thenCompose(
-            found -> {
-              found.forEach(visitor);
-              return readPages(keys.subList(size, keys.size()), visitor, answer);
-            });
+        .thenCompose(found -> {
+          found.forEach(visitor);
+          return readPages(keys.subList(size, keys.size()), visitor, answer);
+        });
   }
 }

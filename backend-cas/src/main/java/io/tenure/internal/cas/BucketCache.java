@@ -184,32 +184,31 @@ final class BucketCache {
     long sentNanos = context.ticker.read();
     return requests
         .read(false, knownTags)
-        .thenCompose(
-            found -> {
-              layout.verify(found.get(Keys.LAYOUT), layoutTag);
-              turns.observe(found.get(Keys.TURN));
-              swapsSinceRead = 0;
-              swapNanosSinceRead = 0;
-              lastReadNanos = sentNanos;
-              Map<String, Copy> fresh = new LinkedHashMap<>();
-              for (String key : buckets) {
-                Stored stored = requirePresent(key, found.get(key));
-                fresh.put(
-                    key,
-                    new Copy(stored.tag(), decode(key, stored, known.get(key)), number, sentNanos));
-              }
-              // End this client's sessions whose records are gone before the watches see the new
-              // copies. Otherwise a waiter whose session has ended could see the entry ahead of it
-              // leave, and wrongly conclude that it now holds the lock.
-              own.stream()
-                  .filter(it -> !found.containsKey(Keys.session(it.id())))
-                  .forEach(CasSession::recordIsGone);
-              fresh.forEach(this::publish);
-              return Stages.all(
-                  others.stream()
-                      .map(it -> peers.observe(it, found.get(Keys.session(it)), number, sentNanos))
-                      .toList());
-            });
+        .thenCompose(found -> {
+          layout.verify(found.get(Keys.LAYOUT), layoutTag);
+          turns.observe(found.get(Keys.TURN));
+          swapsSinceRead = 0;
+          swapNanosSinceRead = 0;
+          lastReadNanos = sentNanos;
+          Map<String, Copy> fresh = new LinkedHashMap<>();
+          for (String key : buckets) {
+            Stored stored = requirePresent(key, found.get(key));
+            fresh.put(
+                key,
+                new Copy(stored.tag(), decode(key, stored, known.get(key)), number, sentNanos));
+          }
+          // End this client's sessions whose records are gone before the watches see the new
+          // copies. Otherwise a waiter whose session has ended could see the entry ahead of it
+          // leave, and wrongly conclude that it now holds the lock.
+          own.stream()
+              .filter(it -> !found.containsKey(Keys.session(it.id())))
+              .forEach(CasSession::recordIsGone);
+          fresh.forEach(this::publish);
+          return Stages.all(
+              others.stream()
+                  .map(it -> peers.observe(it, found.get(Keys.session(it)), number, sentNanos))
+                  .toList());
+        });
   }
 
   private Stored requirePresent(String key, @Nullable Stored stored) {
@@ -244,50 +243,47 @@ final class BucketCache {
     long sentNanos = context.ticker.read();
     swapsSinceRead++;
     List<Swap> swaps = new ArrayList<>(changed.size());
-    changed.forEach(
-        (key, bucket) -> {
-          Copy copy = requireNonNull(copies.get(key));
-          Set<String> channels = Wakeups.channels(copy.bucket(), bucket, context.channel);
-          byte[] value = bucket.encode();
-          Stored next =
-              bucket.equals(copy.bucket()) ? new Stored(copy.tag(), value) : context.tagged(value);
-          swaps.add(new Swap(key, copy.tag(), next, channels));
-          outdated.add(key);
-          unverified.put(key, number);
-        });
+    changed.forEach((key, bucket) -> {
+      Copy copy = requireNonNull(copies.get(key));
+      Set<String> channels = Wakeups.channels(copy.bucket(), bucket, context.channel);
+      byte[] value = bucket.encode();
+      Stored next =
+          bucket.equals(copy.bucket()) ? new Stored(copy.tag(), value) : context.tagged(value);
+      swaps.add(new Swap(key, copy.tag(), next, channels));
+      outdated.add(key);
+      unverified.put(key, number);
+    });
     return send(swaps, checked)
-        .whenComplete(
-            (result, failure) -> {
-              swapNanosSinceRead += context.ticker.read() - sentNanos;
-              // A write counts as verified once it is found in the store after a heartbeat that
-              // followed it. A heartbeat that was sent while this swap was in flight may have
-              // reached the store first, and so must not count. The write therefore gets a new
-              // request number, which only later heartbeats cover.
-              lastRequest++;
-              changed.keySet().forEach(key -> unverified.put(key, lastRequest));
-              if (failure != null) {
-                inDoubt.addAll(changed.keySet());
-              }
-            })
-        .thenApply(
-            result -> {
-              Map<String, Copy> fresh = new LinkedHashMap<>();
-              for (Swap swap : result.isPresent() ? swaps : List.<Swap>of()) {
-                String key = swap.key();
-                Stored present = result.get().present().get(key);
-                if (result.get().swapped()) {
-                  inDoubt.remove(key);
-                  Bucket bucket = requireNonNull(changed.get(key));
-                  advice.written(key, bucket);
-                  fresh.put(key, new Copy(swap.next().tag(), bucket, number, sentNanos));
-                } else if (present != null) {
-                  Bucket bucket = decode(key, present, copies.get(key));
-                  fresh.put(key, new Copy(present.tag(), bucket, number, sentNanos));
-                }
-              }
-              fresh.forEach(this::publish);
-              return result;
-            });
+        .whenComplete((result, failure) -> {
+          swapNanosSinceRead += context.ticker.read() - sentNanos;
+          // A write counts as verified once it is found in the store after a heartbeat that
+          // followed it. A heartbeat that was sent while this swap was in flight may have
+          // reached the store first, and so must not count. The write therefore gets a new
+          // request number, which only later heartbeats cover.
+          lastRequest++;
+          changed.keySet().forEach(key -> unverified.put(key, lastRequest));
+          if (failure != null) {
+            inDoubt.addAll(changed.keySet());
+          }
+        })
+        .thenApply(result -> {
+          Map<String, Copy> fresh = new LinkedHashMap<>();
+          for (Swap swap : result.isPresent() ? swaps : List.<Swap>of()) {
+            String key = swap.key();
+            Stored present = result.get().present().get(key);
+            if (result.get().swapped()) {
+              inDoubt.remove(key);
+              Bucket bucket = requireNonNull(changed.get(key));
+              advice.written(key, bucket);
+              fresh.put(key, new Copy(swap.next().tag(), bucket, number, sentNanos));
+            } else if (present != null) {
+              Bucket bucket = decode(key, present, copies.get(key));
+              fresh.put(key, new Copy(present.tag(), bucket, number, sentNanos));
+            }
+          }
+          fresh.forEach(this::publish);
+          return result;
+        });
   }
 
   private CompletableFuture<Optional<Checked>> send(List<Swap> swaps, boolean checked) {
@@ -331,12 +327,11 @@ final class BucketCache {
    */
   Set<String> bucketsOf(String session) {
     Set<String> keys = new TreeSet<>(outdated);
-    copies.forEach(
-        (key, copy) -> {
-          if (copy.bucket().rows().stream().anyMatch(row -> row.session().equals(session))) {
-            keys.add(key);
-          }
-        });
+    copies.forEach((key, copy) -> {
+      if (copy.bucket().rows().stream().anyMatch(row -> row.session().equals(session))) {
+        keys.add(key);
+      }
+    });
     return keys;
   }
 
@@ -348,13 +343,12 @@ final class BucketCache {
   void evictUnusedSince(long requestNumber, Predicate<String> isWatched) {
     copies
         .entrySet()
-        .removeIf(
-            entry ->
-                entry.getValue().requestNumber() <= requestNumber
-                    && !unverified.containsKey(entry.getKey())
-                    && !isWatched.test(entry.getKey())
-                    && entry.getValue().bucket().size() > MAX_KEPT_BYTES
-                    && !entry.getValue().bucket().hasRowsOf(context.channel));
+        .removeIf(entry ->
+            entry.getValue().requestNumber() <= requestNumber
+                && !unverified.containsKey(entry.getKey())
+                && !isWatched.test(entry.getKey())
+                && entry.getValue().bucket().size() > MAX_KEPT_BYTES
+                && !entry.getValue().bucket().hasRowsOf(context.channel));
   }
 
   void forgetAll() {

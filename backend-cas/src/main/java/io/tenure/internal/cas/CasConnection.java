@@ -237,13 +237,12 @@ public final class CasConnection
     } catch (InterruptedException e) {
       interrupted = true;
     }
-    context.lane.execute(
-        () -> {
-          engine.watches.failObservers(
-              new StoreException(Outcome.NOT_DONE, "the connection is closed"));
-          context.close();
-          engine.layout.close();
-        });
+    context.lane.execute(() -> {
+      engine.watches.failObservers(
+          new StoreException(Outcome.NOT_DONE, "the connection is closed"));
+      context.close();
+      engine.layout.close();
+    });
     driver.close();
     if (interrupted) {
       Thread.currentThread().interrupt();

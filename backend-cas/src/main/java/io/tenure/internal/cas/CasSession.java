@@ -86,13 +86,12 @@ final class CasSession implements StoreSession {
     engine.unclosed.add(this);
     return heartbeats
         .create()
-        .thenApply(
-            created -> {
-              if (endReason == null) {
-                engine.live.put(id, this);
-              }
-              return true;
-            });
+        .thenApply(created -> {
+          if (endReason == null) {
+            engine.live.put(id, this);
+          }
+          return true;
+        });
   }
 
   private boolean register(Change change, String name) {
@@ -219,14 +218,13 @@ final class CasSession implements StoreSession {
   }
 
   private void followOthersIn(QueueName queue) {
-    context.lane.execute(
-        () ->
-            engine.followUps.follow(
-                copyOf(queue).rows(Row.nameOf(queue)).stream()
-                    .filter(row -> !engine.peers.isDead(row))
-                    .map(Row::session)
-                    .filter(it -> !it.equals(Row.NONE) && !engine.live.containsKey(it))
-                    .toList()));
+    context.lane.execute(() ->
+        engine.followUps.follow(
+            copyOf(queue).rows(Row.nameOf(queue)).stream()
+                .filter(row -> !engine.peers.isDead(row))
+                .map(Row::session)
+                .filter(it -> !it.equals(Row.NONE) && !engine.live.containsKey(it))
+                .toList()));
   }
 
   /**
@@ -281,13 +279,12 @@ final class CasSession implements StoreSession {
     return whileLive(
             List.of(Row.nameOf(own.queue())),
             change -> Operations.changeEntry(change, own, Optional.of(payload)))
-        .<@Nullable Void>thenApply(
-            changed -> {
-              if (!changed) {
-                throw new StoreException(Outcome.NOT_DONE, "the entry " + own + " is gone");
-              }
-              return null;
-            });
+        .<@Nullable Void>thenApply(changed -> {
+          if (!changed) {
+            throw new StoreException(Outcome.NOT_DONE, "the entry " + own + " is gone");
+          }
+          return null;
+        });
   }
 
   @Override
@@ -332,24 +329,23 @@ final class CasSession implements StoreSession {
   @Override
   public CompletableFuture<@Nullable Void> close() {
     CompletableFuture<@Nullable Void> answer = new CompletableFuture<>();
-    context.lane.execute(
-        () -> {
-          if (stop(gone())) {
-            engine.watches.fail(this, gone());
-          }
-          if (!engine.unclosed.contains(this)) {
+    context.lane.execute(() -> {
+      if (stop(gone())) {
+        engine.watches.fail(this, gone());
+      }
+      if (!engine.unclosed.contains(this)) {
+        answer.complete(null);
+        return;
+      }
+      context.limit(answer, () -> Outcome.UNKNOWN);
+      Stages.whenDone(
+          heartbeats.delete().thenCompose(deleted -> removeRows()),
+          removed -> {
+            engine.unclosed.remove(this);
             answer.complete(null);
-            return;
-          }
-          context.limit(answer, () -> Outcome.UNKNOWN);
-          Stages.whenDone(
-              heartbeats.delete().thenCompose(deleted -> removeRows()),
-              removed -> {
-                engine.unclosed.remove(this);
-                answer.complete(null);
-              },
-              failure -> answer.completeExceptionally(context.failure(failure, Outcome.UNKNOWN)));
-        });
+          },
+          failure -> answer.completeExceptionally(context.failure(failure, Outcome.UNKNOWN)));
+    });
     return answer;
   }
 

@@ -106,14 +106,13 @@ final class Committer {
   }
 
   private <T> CompletableFuture<T> submit(Step<T> step) {
-    context.lane.execute(
-        () -> {
-          step.afterRequest = cache.lastRequest();
-          step.submittedNanos = context.ticker.read();
-          context.limit(step.answer, step::outcome);
-          backlog.add(step);
-          startSoon();
-        });
+    context.lane.execute(() -> {
+      step.afterRequest = cache.lastRequest();
+      step.submittedNanos = context.ticker.read();
+      context.limit(step.answer, step::outcome);
+      backlog.add(step);
+      startSoon();
+    });
     return step.answer;
   }
 
@@ -126,11 +125,10 @@ final class Committer {
     try {
       submitSteps.run();
     } finally {
-      context.lane.execute(
-          () -> {
-            gathering--;
-            startSoon();
-          });
+      context.lane.execute(() -> {
+        gathering--;
+        startSoon();
+      });
     }
   }
 
@@ -144,11 +142,10 @@ final class Committer {
   private void startSoon() {
     if (!isStartQueued) {
       isStartQueued = true;
-      context.lane.execute(
-          () -> {
-            isStartQueued = false;
-            startBatches();
-          });
+      context.lane.execute(() -> {
+        isStartQueued = false;
+        startBatches();
+      });
     }
   }
 
@@ -199,12 +196,11 @@ final class Committer {
 
   /** Ends a batch after the steps that its answers have caused are in the backlog. */
   private void end(List<Step<?>> steps, Runnable freeItsPlace) {
-    context.lane.execute(
-        () -> {
-          backlog.ended(steps);
-          freeItsPlace.run();
-          startBatches();
-        });
+    context.lane.execute(() -> {
+      backlog.ended(steps);
+      freeItsPlace.run();
+      startBatches();
+    });
   }
 
   /**

@@ -39,16 +39,15 @@ final class DriverThread {
   <T> CompletableFuture<T> submit(Callable<T> call) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     load.incrementAndGet();
-    executor.execute(
-        () -> {
-          try {
-            answer.complete(run(call));
-          } catch (Exception | Error e) {
-            // With a full heap, even the failure may never reach the batch.
-            FullHeap.note(e);
-            answer.completeExceptionally(e);
-          }
-        });
+    executor.execute(() -> {
+      try {
+        answer.complete(run(call));
+      } catch (Exception | Error e) {
+        // With a full heap, even the failure may never reach the batch.
+        FullHeap.note(e);
+        answer.completeExceptionally(e);
+      }
+    });
     return answer;
   }
 

@@ -52,11 +52,10 @@ public final class ExistingStore
   }
 
   private static <T> CompletionStage<T> orElse(CompletionStage<T> read, T nothing) {
-    return read.exceptionallyCompose(
-        failure ->
-            Causes.chain(failure).stream().anyMatch(Unused.class::isInstance)
-                ? CompletableFuture.completedFuture(nothing)
-                : CompletableFuture.failedFuture(failure));
+    return read.exceptionallyCompose(failure ->
+        Causes.chain(failure).stream().anyMatch(Unused.class::isInstance)
+            ? CompletableFuture.completedFuture(nothing)
+            : CompletableFuture.failedFuture(failure));
   }
 
   @Override

@@ -96,18 +96,17 @@ final class Heartbeats {
     return engine
         .requests
         .swap(true, List.of(swap))
-        .thenCompose(
-            swapped -> {
-              if (!swapped) {
-                return engine
-                    .requests
-                    .read(true, Map.of(key, 0L, Keys.LAYOUT, 0L))
-                    .thenCompose(this::catchUp);
-              }
-              tag = swap.next().tag();
-              count++;
-              return completedFuture(true);
-            });
+        .thenCompose(swapped -> {
+          if (!swapped) {
+            return engine
+                .requests
+                .read(true, Map.of(key, 0L, Keys.LAYOUT, 0L))
+                .thenCompose(this::catchUp);
+          }
+          tag = swap.next().tag();
+          count++;
+          return completedFuture(true);
+        });
   }
 
   /**
@@ -169,14 +168,13 @@ final class Heartbeats {
     return engine
         .requests
         .read(true, Map.of(key, 0L))
-        .thenCompose(
-            found -> {
-              Stored stored = found.get(key);
-              if (stored == null) {
-                return completedFuture(true);
-              }
-              tag = stored.tag();
-              return delete();
-            });
+        .thenCompose(found -> {
+          Stored stored = found.get(key);
+          if (stored == null) {
+            return completedFuture(true);
+          }
+          tag = stored.tag();
+          return delete();
+        });
   }
 }

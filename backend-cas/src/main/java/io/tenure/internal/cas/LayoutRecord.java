@@ -89,22 +89,19 @@ record LayoutRecord(
     StringBuilder text = new StringBuilder(Fields.HEADER);
     text.append("buckets=").append(buckets).append("\nserver=").append(server);
     text.append("\nquarantineMillis=").append(quarantine.toMillis()).append('\n');
-    pause.ifPresent(
-        it -> {
-          text.append("pause=").append(it.id().text());
-          text.append("\npauseMillis=").append(it.length().toMillis());
-          text.append("\nelapsedMillis=").append(it.elapsed().toMillis()).append('\n');
-        });
-    lastPause.ifPresent(
-        it -> {
-          text.append("lastPause=").append(it.id().text());
-          text.append("\nlastPauseAgeMillis=").append(it.age().toMillis()).append('\n');
-        });
-    successor.ifPresent(
-        it -> {
-          text.append("successor=").append(it.server());
-          text.append("\nsuccessorAgeMillis=").append(it.age().toMillis()).append('\n');
-        });
+    pause.ifPresent(it -> {
+      text.append("pause=").append(it.id().text());
+      text.append("\npauseMillis=").append(it.length().toMillis());
+      text.append("\nelapsedMillis=").append(it.elapsed().toMillis()).append('\n');
+    });
+    lastPause.ifPresent(it -> {
+      text.append("lastPause=").append(it.id().text());
+      text.append("\nlastPauseAgeMillis=").append(it.age().toMillis()).append('\n');
+    });
+    successor.ifPresent(it -> {
+      text.append("successor=").append(it.server());
+      text.append("\nsuccessorAgeMillis=").append(it.age().toMillis()).append('\n');
+    });
     return text.toString().getBytes(UTF_8);
   }
 

@@ -75,11 +75,10 @@ final class OldCopies {
    */
   void learn(Collection<Copy> copies, Optional<Checked> result) {
     driverChecks &= result.isPresent();
-    result.ifPresent(
-        checked -> {
-          hasMissed |= !checked.swapped();
-          missIsFree |= !checked.present().isEmpty();
-          copies.forEach(copy -> learn(copy, checked.swapped()));
-        });
+    result.ifPresent(checked -> {
+      hasMissed |= !checked.swapped();
+      missIsFree |= !checked.present().isEmpty();
+      copies.forEach(copy -> learn(copy, checked.swapped()));
+    });
   }
 }

@@ -29,24 +29,22 @@ final class Operations {
   static List<Enqueued> enqueue(Change change, String session, Map<QueueName, EntrySpec> specs) {
     List<String> names = new ArrayList<>();
     List<Row> present = new ArrayList<>();
-    specs.forEach(
-        (queue, spec) -> {
-          String name = Row.nameOf(queue);
-          names.add(name);
-          find(change.checkedBucketOf(name), name, session, spec.id()).ifPresent(present::add);
-        });
+    specs.forEach((queue, spec) -> {
+      String name = Row.nameOf(queue);
+      names.add(name);
+      find(change.checkedBucketOf(name), name, session, spec.id()).ifPresent(present::add);
+    });
     if (present.size() < specs.size()) {
       long number = change.touch(names);
       present.forEach(change::remove);
-      specs.forEach(
-          (queue, spec) ->
-              change.add(
-                  new Row(
-                      Row.nameOf(queue),
-                      number,
-                      session,
-                      new EntryName(spec.kind(), spec.id()).toString(),
-                      Row.contentOf(spec.payload()))));
+      specs.forEach((queue, spec) ->
+          change.add(
+              new Row(
+                  Row.nameOf(queue),
+                  number,
+                  session,
+                  new EntryName(spec.kind(), spec.id()).toString(),
+                  Row.contentOf(spec.payload()))));
     }
     List<Enqueued> answers = new ArrayList<>();
     specs.forEach((queue, spec) -> answers.add(enqueued(change, session, queue, spec.id())));
@@ -152,11 +150,9 @@ final class Operations {
       former.ifPresent(change::remove);
       write
           .next()
-          .ifPresent(
-              value ->
-                  change.add(
-                      new Row(
-                          Row.CELL + write.key(), version, owner, Row.NONE, Row.contentOf(value))));
+          .ifPresent(value ->
+              change.add(
+                  new Row(Row.CELL + write.key(), version, owner, Row.NONE, Row.contentOf(value))));
       versions.add(write.next().isPresent() ? OptionalLong.of(version) : OptionalLong.empty());
     }
     return new WriteOutcome.Applied(versions);

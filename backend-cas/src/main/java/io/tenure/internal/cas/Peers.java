@@ -145,13 +145,12 @@ final class Peers {
     }
     return requests
         .delete(false, Keys.session(session), found.tag())
-        .thenApply(
-            deleted -> {
-              if (deleted) {
-                markDead(session);
-              }
-              return true;
-            });
+        .thenApply(deleted -> {
+          if (deleted) {
+            markDead(session);
+          }
+          return true;
+        });
   }
 
   /**
@@ -197,15 +196,14 @@ final class Peers {
   CompletableFuture<Boolean> noteSilences() {
     List<CompletableFuture<Boolean>> notes = new ArrayList<>();
     new TreeMap<>(living)
-        .forEach(
-            (session, peer) -> {
-              if (isLate(session)) {
-                byte[] noted = peer.stored().withSilence(rule.silence(session)).encode();
-                notes.add(
-                    requests.swap(
-                        false, List.of(context.swap(Keys.session(session), peer.tag(), noted))));
-              }
-            });
+        .forEach((session, peer) -> {
+          if (isLate(session)) {
+            byte[] noted = peer.stored().withSilence(rule.silence(session)).encode();
+            notes.add(
+                requests.swap(
+                    false, List.of(context.swap(Keys.session(session), peer.tag(), noted))));
+          }
+        });
     return Stages.all(notes);
   }
 

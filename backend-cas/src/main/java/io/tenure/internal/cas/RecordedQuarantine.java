@@ -44,11 +44,9 @@ final class RecordedQuarantine {
     Stages.whenDone(
         layout
             .prepare()
-            .thenCompose(
-                prepared ->
-                    layout.update(
-                        it ->
-                            it.quarantine().compareTo(limit) > 0 ? it.withQuarantine(limit) : it)),
+            .thenCompose(prepared ->
+                layout.update(
+                    it -> it.quarantine().compareTo(limit) > 0 ? it.withQuarantine(limit) : it)),
         before -> answer.complete(before.quarantine()),
         e -> answer.completeExceptionally(context.failure(e, Outcome.UNKNOWN)));
   }
@@ -59,13 +57,12 @@ final class RecordedQuarantine {
         .known()
         .map(LayoutRecord::quarantine)
         .filter(recorded -> recorded.toMillis() > own.toMillis())
-        .map(
-            recorded ->
-                ("The next quarantine of %s will last %s, and not this client's %s, because a client"
-                        + " with a greater maxTtl or oldPrimaryTimeout has used the store. If such a"
-                        + " client is still in use, give this one the same settings. Only if none is,"
-                        + " run 'tenure quarantine lower %3$s'")
-                    .formatted(context.settings.store(), text(recorded), text(own)));
+        .map(recorded ->
+            ("The next quarantine of %s will last %s, and not this client's %s, because a client"
+                    + " with a greater maxTtl or oldPrimaryTimeout has used the store. If such a"
+                    + " client is still in use, give this one the same settings. Only if none is,"
+                    + " run 'tenure quarantine lower %3$s'")
+                .formatted(context.settings.store(), text(recorded), text(own)));
   }
 
   private static String text(Duration time) {

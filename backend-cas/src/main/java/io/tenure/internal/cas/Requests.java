@@ -119,11 +119,10 @@ final class Requests {
     }
     int preparedFor = generation;
     return decide(undecided)
-        .thenCompose(
-            followed ->
-                preparedFor == generation
-                    ? sendNow(urgent, otherwise, call)
-                    : failedFuture(outdated(Outcome.NOT_DONE)));
+        .thenCompose(followed ->
+            preparedFor == generation
+                ? sendNow(urgent, otherwise, call)
+                : failedFuture(outdated(Outcome.NOT_DONE)));
   }
 
   private <T> CompletableFuture<T> sendNow(
@@ -136,26 +135,24 @@ final class Requests {
     Stages.whenDone(
         driver.call(urgent, call),
         value ->
-            context.lane.execute(
-                () -> {
-                  if (sentTo == generation) {
-                    answer.complete(value);
-                  } else {
-                    answer.completeExceptionally(outdated(otherwise));
-                  }
-                }),
+            context.lane.execute(() -> {
+              if (sentTo == generation) {
+                answer.complete(value);
+              } else {
+                answer.completeExceptionally(outdated(otherwise));
+              }
+            }),
         thrown ->
-            context.lane.execute(
-                () -> {
-                  StoreException failure = context.failure(thrown, otherwise);
-                  if (failure.outcome() != Outcome.STORE_REGRESSED) {
-                    answer.completeExceptionally(failure);
-                  } else if (sentTo != generation) {
-                    answer.completeExceptionally(outdated(otherwise));
-                  } else {
-                    regressed(failure, otherwise, answer);
-                  }
-                }));
+            context.lane.execute(() -> {
+              StoreException failure = context.failure(thrown, otherwise);
+              if (failure.outcome() != Outcome.STORE_REGRESSED) {
+                answer.completeExceptionally(failure);
+              } else if (sentTo != generation) {
+                answer.completeExceptionally(outdated(otherwise));
+              } else {
+                regressed(failure, otherwise, answer);
+              }
+            }));
     return answer;
   }
 

@@ -64,8 +64,7 @@ public record Row(String name, long number, String session, String entry, String
   Optional<Entry> toEntry(QueueName queue, Detail detail) {
     Optional<byte[]> payload = detail == Detail.PAYLOADS ? Optional.of(bytes()) : Optional.empty();
     return EntryName.parse(entry)
-        .map(
-            parsed ->
-                new Entry(queue, parsed.id(), parsed.kind(), number, number, session, payload));
+        .map(parsed ->
+            new Entry(queue, parsed.id(), parsed.kind(), number, number, session, payload));
   }
 }

@@ -170,13 +170,12 @@ final class StoreLayout {
     }
     return prepare()
         .thenCompose(prepared -> readUsable())
-        .thenCompose(
-            present ->
-                quarantine
-                    .aged(present.layout())
-                    .or(() -> renamed(present.layout()))
-                    .map(next -> replace(present.tag(), next))
-                    .orElse(completedFuture(true)));
+        .thenCompose(present ->
+            quarantine
+                .aged(present.layout())
+                .or(() -> renamed(present.layout()))
+                .map(next -> replace(present.tag(), next))
+                .orElse(completedFuture(true)));
   }
 
   /** Returns the layout with the server's present identity, if it has an earlier one. */
@@ -199,30 +198,28 @@ final class StoreLayout {
   private CompletableFuture<Boolean> askServer() {
     return requests
         .server()
-        .thenCompose(
-            answer -> {
-              String id = Printable.escape(answer.id());
-              setClock(answer.time());
-              if (server == null) {
-                return subscribe(id);
-              }
-              if (!requests.isSameServer(server, id)) {
-                throw requests.reportDataLoss("the server was " + server + " and is now " + id);
-              }
-              server = id;
-              return completedFuture(true);
-            });
+        .thenCompose(answer -> {
+          String id = Printable.escape(answer.id());
+          setClock(answer.time());
+          if (server == null) {
+            return subscribe(id);
+          }
+          if (!requests.isSameServer(server, id)) {
+            throw requests.reportDataLoss("the server was " + server + " and is now " + id);
+          }
+          server = id;
+          return completedFuture(true);
+        });
   }
 
   private CompletableFuture<Boolean> subscribe(String id) {
     return requests
         .subscribe(notifications())
-        .thenApply(
-            subscribed -> {
-              notifies = subscribed;
-              server = id;
-              return true;
-            });
+        .thenApply(subscribed -> {
+          notifies = subscribed;
+          server = id;
+          return true;
+        });
   }
 
   Consumer<String> notifications() {
@@ -246,12 +243,11 @@ final class StoreLayout {
   private CompletableFuture<Boolean> check() {
     return requests
         .read(false, Map.of(Keys.LAYOUT, 0L, sampleBucket, 0L))
-        .thenCompose(
-            found -> {
-              Stored stored = found.get(Keys.LAYOUT);
-              boolean hasBuckets = found.containsKey(sampleBucket);
-              return catchUpWith(stored).thenCompose(current -> check(stored, hasBuckets));
-            });
+        .thenCompose(found -> {
+          Stored stored = found.get(Keys.LAYOUT);
+          boolean hasBuckets = found.containsKey(sampleBucket);
+          return catchUpWith(stored).thenCompose(current -> check(stored, hasBuckets));
+        });
   }
 
   /**
@@ -361,18 +357,14 @@ final class StoreLayout {
   /** Changes the layout of a store that may be used, and completes with the layout before that. */
   CompletableFuture<LayoutRecord> update(UnaryOperator<LayoutRecord> change) {
     return readUsable()
-        .thenCompose(
-            present -> {
-              LayoutRecord next = change.apply(present.layout());
-              return next.equals(present.layout())
-                  ? completedFuture(next)
-                  : replace(present.tag(), next)
-                      .thenCompose(
-                          done ->
-                              done
-                                  ? readUsable().thenApply(read -> present.layout())
-                                  : update(change));
-            });
+        .thenCompose(present -> {
+          LayoutRecord next = change.apply(present.layout());
+          return next.equals(present.layout())
+              ? completedFuture(next)
+              : replace(present.tag(), next)
+                  .thenCompose(done ->
+                      done ? readUsable().thenApply(read -> present.layout()) : update(change));
+        });
   }
 
   long knownTag() {

@@ -119,15 +119,14 @@ final class WatchedBucket {
       }
     }
     List<Pace> updated = new ArrayList<>();
-    foremost.forEach(
-        (name, order) -> {
-          int count = ahead.getOrDefault(name, 0);
-          Pace known = paces.get(name);
-          Pace pace =
-              known == null ? new Pace(order, count, nowNanos) : known.seen(order, count, nowNanos);
-          paces.put(name, pace);
-          updated.add(pace);
-        });
+    foremost.forEach((name, order) -> {
+      int count = ahead.getOrDefault(name, 0);
+      Pace known = paces.get(name);
+      Pace pace =
+          known == null ? new Pace(order, count, nowNanos) : known.seen(order, count, nowNanos);
+      paces.put(name, pace);
+      updated.add(pace);
+    });
     return updated;
   }
 

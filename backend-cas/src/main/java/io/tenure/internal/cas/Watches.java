@@ -64,42 +64,38 @@ final class Watches {
 
   /** Starts a watch. Any thread may call this method. */
   Subscription add(EntryWatch watch) {
-    context.lane.execute(
-        () -> {
-          String key = keyOf(watch);
-          update(key, watched -> (watch.isOwn ? watched.owners : watched.waiters).add(watch));
-          watch.show(cache.content(key));
-          watch.session.endReason().ifPresent(watch::failed);
-        });
+    context.lane.execute(() -> {
+      String key = keyOf(watch);
+      update(key, watched -> (watch.isOwn ? watched.owners : watched.waiters).add(watch));
+      watch.show(cache.content(key));
+      watch.session.endReason().ifPresent(watch::failed);
+    });
     return watch;
   }
 
   /** Starts a watch. Any thread may call this method. */
   Subscription add(QueueWatch watch) {
-    context.lane.execute(
-        () -> {
-          watch.afterRequest = cache.lastRequest();
-          update(context.keys.bucketOf(watch.name), watched -> watched.observers.add(watch));
-          Stages.whenDone(
-              committer.onNames(List.of(watch.name), change -> change.checkedBucketOf(watch.name)),
-              read -> {},
-              watch::fail);
-        });
+    context.lane.execute(() -> {
+      watch.afterRequest = cache.lastRequest();
+      update(context.keys.bucketOf(watch.name), watched -> watched.observers.add(watch));
+      Stages.whenDone(
+          committer.onNames(List.of(watch.name), change -> change.checkedBucketOf(watch.name)),
+          read -> {},
+          watch::fail);
+    });
     return watch;
   }
 
   void remove(EntryWatch watch) {
-    context.lane.execute(
-        () ->
-            update(
-                keyOf(watch),
-                watched -> (watch.isOwn ? watched.owners : watched.waiters).remove(watch)));
+    context.lane.execute(() ->
+        update(
+            keyOf(watch),
+            watched -> (watch.isOwn ? watched.owners : watched.waiters).remove(watch)));
   }
 
   void remove(QueueWatch watch) {
-    context.lane.execute(
-        () ->
-            update(context.keys.bucketOf(watch.name), watched -> watched.observers.remove(watch)));
+    context.lane.execute(() ->
+        update(context.keys.bucketOf(watch.name), watched -> watched.observers.remove(watch)));
   }
 
   private String keyOf(EntryWatch watch) {
@@ -187,12 +183,11 @@ final class Watches {
     long nowNanos = context.ticker.read();
     Map<String, WatchedBucket> due = new LinkedHashMap<>();
     if (buckets.values().stream().anyMatch(it -> nowNanos - it.polledNanos >= it.pauseNanos)) {
-      buckets.forEach(
-          (key, watched) -> {
-            if (nowNanos - watched.polledNanos >= watched.pauseNanos / 2) {
-              due.put(key, watched);
-            }
-          });
+      buckets.forEach((key, watched) -> {
+        if (nowNanos - watched.polledNanos >= watched.pauseNanos / 2) {
+          due.put(key, watched);
+        }
+      });
     }
     if (due.isEmpty()) {
       pollAgain();
@@ -206,27 +201,25 @@ final class Watches {
   }
 
   private boolean checkAndSweep(Change change, Map<String, WatchedBucket> due) {
-    due.forEach(
-        (key, watched) -> {
-          if (!watched.waiters.isEmpty() || !watched.observers.isEmpty()) {
-            // One compare-and-swap can replace only a limited number of buckets. If this change has
-            // reached that limit, the rows of dead sessions stay in this bucket until a later poll
-            // removes them.
-            boolean fits = change.changed().size() < Committer.MAX_BUCKETS;
-            watched
-                .sessionsToCheck(fits ? change.sweep(key) : change.peek(key), peers)
-                .forEach(change::check);
-          }
-        });
+    due.forEach((key, watched) -> {
+      if (!watched.waiters.isEmpty() || !watched.observers.isEmpty()) {
+        // One compare-and-swap can replace only a limited number of buckets. If this change has
+        // reached that limit, the rows of dead sessions stay in this bucket until a later poll
+        // removes them.
+        boolean fits = change.changed().size() < Committer.MAX_BUCKETS;
+        watched
+            .sessionsToCheck(fits ? change.sweep(key) : change.peek(key), peers)
+            .forEach(change::check);
+      }
+    });
     return true;
   }
 
   private void polled(Map<String, WatchedBucket> due, long sentNanos) {
-    due.forEach(
-        (key, watched) -> {
-          watched.polledNanos = sentNanos;
-          watched.planPause(cache.content(key), peers, layout.notifies(), context.ticker.read());
-        });
+    due.forEach((key, watched) -> {
+      watched.polledNanos = sentNanos;
+      watched.planPause(cache.content(key), peers, layout.notifies(), context.ticker.read());
+    });
     pollAgain();
   }
 
@@ -267,11 +260,10 @@ final class Watches {
     }
     // Queue the read behind the pending tasks, so that pending notifications for the same bucket
     // share one read. If the read fails, the next poll finds the change.
-    context.lane.execute(
-        () -> {
-          notified.remove(key);
-          Stages.afterwards(committer.onBuckets(List.of(key), change -> true), () -> {});
-        });
+    context.lane.execute(() -> {
+      notified.remove(key);
+      Stages.afterwards(committer.onBuckets(List.of(key), change -> true), () -> {});
+    });
   }
 
   /** Ends the watches of one session. */

@@ -14,10 +14,9 @@ class DriverThreadTest {
     int errors = FullHeap.errors();
 
     CompletableFuture<?> answer =
-        thread.submit(
-            () -> {
-              throw new OutOfMemoryError("Java heap space");
-            });
+        thread.submit(() -> {
+          throw new OutOfMemoryError("Java heap space");
+        });
     thread.shutDown();
 
     assertThat(answer.handle((value, error) -> FullHeap.errors()).join()).isGreaterThan(errors);

@@ -17,11 +17,10 @@ class SpinningQueueTest {
   private final AtomicLong nanos = new AtomicLong();
   private final AtomicLong clockReads = new AtomicLong();
   private final SpinningQueue queue =
-      new SpinningQueue(
-          () -> {
-            clockReads.incrementAndGet();
-            return nanos.get();
-          });
+      new SpinningQueue(() -> {
+        clockReads.incrementAndGet();
+        return nanos.get();
+      });
   private CompletableFuture<Runnable> taken = new CompletableFuture<>();
 
   @Test

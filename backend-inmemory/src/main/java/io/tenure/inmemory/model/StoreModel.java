@@ -181,20 +181,19 @@ public abstract class StoreModel {
   public final List<Enqueued> enqueueAll(StoredSession session, Map<QueueName, EntrySpec> specs) {
     session.requireOpen();
     List<StoredEntry> present = new ArrayList<>();
-    specs.forEach(
-        (queue, spec) -> {
-          if (session.hasWithdrawn(queue, spec.id())) {
-            throw new ModelException(REFUSED, "entry " + spec + " of " + queue + " was withdrawn");
-          }
-          Optional<StoredEntry> found = find(queue, spec.id());
-          if (found.isPresent()) {
-            if (found.get().session() != session) {
-              throw new ModelException(
-                  REFUSED, "entry " + spec + " of " + queue + " belongs to another session");
-            }
-            present.add(found.get());
-          }
-        });
+    specs.forEach((queue, spec) -> {
+      if (session.hasWithdrawn(queue, spec.id())) {
+        throw new ModelException(REFUSED, "entry " + spec + " of " + queue + " was withdrawn");
+      }
+      Optional<StoredEntry> found = find(queue, spec.id());
+      if (found.isPresent()) {
+        if (found.get().session() != session) {
+          throw new ModelException(
+              REFUSED, "entry " + spec + " of " + queue + " belongs to another session");
+        }
+        present.add(found.get());
+      }
+    });
     if (present.size() < specs.size()) {
       present.forEach(this::drop);
       present.clear();
@@ -237,11 +236,10 @@ public abstract class StoreModel {
 
   /** Removes an entry, whichever session owns it. Returns false if {@code entry} is empty. */
   public final boolean delete(Optional<StoredEntry> entry) {
-    entry.ifPresent(
-        found -> {
-          nextRevision();
-          drop(found);
-        });
+    entry.ifPresent(found -> {
+      nextRevision();
+      drop(found);
+    });
     return entry.isPresent();
   }
 

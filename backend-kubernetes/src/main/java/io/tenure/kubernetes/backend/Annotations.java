@@ -180,11 +180,10 @@ record Annotations(Map<String, String> texts) {
     }
     return Optional.of(
         parse(text, form)
-            .orElseThrow(
-                () ->
-                    new StoreException(
-                        Outcome.REFUSED,
-                        "the annotation %s of the store's Lease was changed by hand: '%s'"
-                            .formatted(annotation, text))));
+            .orElseThrow(() ->
+                new StoreException(
+                    Outcome.REFUSED,
+                    "the annotation %s of the store's Lease was changed by hand: '%s'"
+                        .formatted(annotation, text))));
   }
 }

@@ -121,10 +121,9 @@ final class ApiServer {
             + "&timeoutSeconds="
             + atMost.toSeconds();
     WatchEvents events = new WatchEvents(onEvent, onEnd);
-    executor.execute(
-        () ->
-            events.startedBy(
-                request("GET", query, "json", "", BodyHandlers.fromLineSubscriber(events))));
+    executor.execute(() ->
+        events.startedBy(
+            request("GET", query, "json", "", BodyHandlers.fromLineSubscriber(events))));
     return events;
   }
 
@@ -182,30 +181,27 @@ final class ApiServer {
       executor.execute(this::send);
       return timeouts
           .limit(reply)
-          .exceptionally(
-              error -> {
-                throw contact.explain(ErrorMapper.lost(what, isRead, error), true);
-              });
+          .exceptionally(error -> {
+            throw contact.explain(ErrorMapper.lost(what, isRead, error), true);
+          });
     }
 
     private void send() {
       CompletableFuture<HttpResponse<String>> sent = request.get();
-      reply.whenComplete(
-          (done, error) -> {
-            if (error instanceof TimeoutException) {
-              // The request has timed out, so its connection may have died silently. Cancelling the
-              // request closes that connection.
-              sent.cancel(true);
-            }
-          });
-      sent.whenComplete(
-          (response, error) -> {
-            if (error != null) {
-              reply.completeExceptionally(error);
-            } else {
-              received(response);
-            }
-          });
+      reply.whenComplete((done, error) -> {
+        if (error instanceof TimeoutException) {
+          // The request has timed out, so its connection may have died silently. Cancelling the
+          // request closes that connection.
+          sent.cancel(true);
+        }
+      });
+      sent.whenComplete((response, error) -> {
+        if (error != null) {
+          reply.completeExceptionally(error);
+        } else {
+          received(response);
+        }
+      });
     }
 
     /**

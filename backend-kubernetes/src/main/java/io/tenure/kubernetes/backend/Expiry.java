@@ -160,16 +160,15 @@ final class Expiry {
                 .thenCompose(
                     reply -> checkAll(Json.list(reply.body(), "items"), expected, wasRequested))
             : checkOnly(ahead);
-    read.whenComplete(
-        (done, error) -> {
-          if (error != null) {
-            logFailure(error);
-            requestCheck();
-            after(Math.min(usualPauseNanos, RETRY_NANOS)).execute(this::round);
-          } else if (continueOrStop()) {
-            pauseUntilNextRound();
-          }
-        });
+    read.whenComplete((done, error) -> {
+      if (error != null) {
+        logFailure(error);
+        requestCheck();
+        after(Math.min(usualPauseNanos, RETRY_NANOS)).execute(this::round);
+      } else if (continueOrStop()) {
+        pauseUntilNextRound();
+      }
+    });
   }
 
   /**
@@ -297,11 +296,10 @@ final class Expiry {
   private CompletableFuture<Boolean> endIfDead(String session) {
     return server
         .get(session)
-        .thenCompose(
-            reply ->
-                reply.isMissing()
-                    ? end(session)
-                    : expire(observe(SessionLease.of(reply.body()), false)))
+        .thenCompose(reply ->
+            reply.isMissing()
+                ? end(session)
+                : expire(observe(SessionLease.of(reply.body()), false)))
         .exceptionally(Expiry::logFailure);
   }
 
@@ -312,26 +310,23 @@ final class Expiry {
     SessionLease lease = seen.lease();
     return server
         .delete(lease.id(), lease.preconditions())
-        .thenCompose(
-            reply -> {
-              if (!reply.isOk() && !reply.isMissing()) {
-                return completedFuture(false);
-              }
-              log.info(
-                  "the session {} was not renewed for {}, and has ended", lease.id(), lease.ttl());
-              return end(lease.id());
-            });
+        .thenCompose(reply -> {
+          if (!reply.isOk() && !reply.isMissing()) {
+            return completedFuture(false);
+          }
+          log.info("the session {} was not renewed for {}, and has ended", lease.id(), lease.ttl());
+          return end(lease.id());
+        });
   }
 
   private CompletableFuture<Boolean> end(String session) {
     return writer
         .change(transaction -> transaction.endSession(session))
-        .thenApply(
-            was -> {
-              observed.remove(session);
-              rule.forget(session);
-              return true;
-            });
+        .thenApply(was -> {
+          observed.remove(session);
+          rule.forget(session);
+          return true;
+        });
   }
 
   /**
@@ -362,17 +357,15 @@ final class Expiry {
       return completedFuture(false);
     }
     return endIfDead(session)
-        .thenCompose(
-            ended -> {
-              Observation seen = observed.get(session);
-              if (ended || seen == null || !seen.isOverdue()) {
-                return completedFuture(ended);
-              }
-              return leftNanos(seen) > maxWaitNanos
-                  ? new CompletableFuture<Boolean>()
-                  : completedFuture(session)
-                      .thenComposeAsync(this::endIfDead, after(leftNanos(seen)));
-            })
+        .thenCompose(ended -> {
+          Observation seen = observed.get(session);
+          if (ended || seen == null || !seen.isOverdue()) {
+            return completedFuture(ended);
+          }
+          return leftNanos(seen) > maxWaitNanos
+              ? new CompletableFuture<Boolean>()
+              : completedFuture(session).thenComposeAsync(this::endIfDead, after(leftNanos(seen)));
+        })
         .completeOnTimeout(false, maxWaitNanos, TimeUnit.NANOSECONDS);
   }
 

@@ -108,20 +108,18 @@ final class KubernetesSession implements StoreSession {
     return store
         .server()
         .merge(id, SessionLease.renew(uid, count, Instant.now()))
-        .whenComplete(
-            (answer, error) -> {
-              if (error != null) {
-                store.watchStream().restart();
-              }
-            })
-        .thenApply(
-            answer -> {
-              if (!answer.isOk()) {
-                throw gone();
-              }
-              store.cache().regressions().check(mark, mark.version(), answer.version());
-              return answer;
-            });
+        .whenComplete((answer, error) -> {
+          if (error != null) {
+            store.watchStream().restart();
+          }
+        })
+        .thenApply(answer -> {
+          if (!answer.isOk()) {
+            throw gone();
+          }
+          store.cache().regressions().check(mark, mark.version(), answer.version());
+          return answer;
+        });
   }
 
   @Override
@@ -152,13 +150,12 @@ final class KubernetesSession implements StoreSession {
   public CompletionStage<List<Enqueued>> tryEnqueue(
       Map<QueueName, EntrySpec> specs, Predicate<List<Entry>> grants) {
     return enqueueUnless(specs, transaction -> isTaken(transaction, specs, grants))
-        .thenApply(
-            answers -> {
-              if (answers.isEmpty()) {
-                store.expiry().requestCheck();
-              }
-              return answers;
-            });
+        .thenApply(answers -> {
+          if (answers.isEmpty()) {
+            store.expiry().requestCheck();
+          }
+          return answers;
+        });
   }
 
   @Override
@@ -207,10 +204,9 @@ final class KubernetesSession implements StoreSession {
       Map<QueueName, EntrySpec> specs, Predicate<Transaction> isTaken) {
     long endNanos = System.nanoTime() + maxWaitNanos;
     return addUnless(specs, isTaken)
-        .thenCompose(
-            all ->
-                awaitDeadHeads(all, endNanos)
-                    .thenApply(done -> all.stream().map(this::enqueued).toList()));
+        .thenCompose(all ->
+            awaitDeadHeads(all, endNanos)
+                .thenApply(done -> all.stream().map(this::enqueued).toList()));
   }
 
   /** Returns each queue up to its new entry, or an empty list if the lock is taken. */
@@ -219,31 +215,29 @@ final class KubernetesSession implements StoreSession {
     hasEnqueued = true;
     return store
         .writer()
-        .change(
-            transaction -> {
-              requireExists(transaction);
-              if (isTaken.test(transaction)) {
-                return List.<List<Entry>>of();
-              }
-              if (!specs.entrySet().stream().allMatch(each -> isThere(transaction, each))) {
-                long number = transaction.nextNumber();
-                specs.forEach((queue, spec) -> add(transaction, queue, spec, number));
-              }
-              List<List<Entry>> upToOwn = new ArrayList<>();
-              specs.forEach((queue, spec) -> upToOwn.add(upToOwn(transaction, queue, spec.id())));
-              return upToOwn;
-            });
+        .change(transaction -> {
+          requireExists(transaction);
+          if (isTaken.test(transaction)) {
+            return List.<List<Entry>>of();
+          }
+          if (!specs.entrySet().stream().allMatch(each -> isThere(transaction, each))) {
+            long number = transaction.nextNumber();
+            specs.forEach((queue, spec) -> add(transaction, queue, spec, number));
+          }
+          List<List<Entry>> upToOwn = new ArrayList<>();
+          specs.forEach((queue, spec) -> upToOwn.add(upToOwn(transaction, queue, spec.id())));
+          return upToOwn;
+        });
   }
 
   private CompletableFuture<?> awaitDeadHeads(List<List<Entry>> queues, long endNanos) {
     return CompletableFuture.allOf(
         queues.stream()
-            .flatMap(
-                queue ->
-                    queue.stream()
-                        .map(Entry::locator)
-                        .filter(other -> !other.equals(id) && !other.equals(Annotations.EVERYONE))
-                        .limit(1))
+            .flatMap(queue ->
+                queue.stream()
+                    .map(Entry::locator)
+                    .filter(other -> !other.equals(id) && !other.equals(Annotations.EVERYONE))
+                    .limit(1))
             .distinct()
             .map(head -> store.expiry().awaitEnd(head, endNanos - System.nanoTime()))
             .toArray(CompletableFuture<?>[]::new));
@@ -309,26 +303,24 @@ final class KubernetesSession implements StoreSession {
   public CompletionStage<Boolean> withdraw(QueueName queue, String entryId) {
     return store
         .writer()
-        .change(
-            transaction -> {
-              StoredQueue present = transaction.queue(queue.path());
-              StoredQueue next = present.only(stored -> !isOwn(stored, entryId));
-              transaction.put(next, transaction.nextNumber());
-              return next.entries().size() < present.entries().size();
-            });
+        .change(transaction -> {
+          StoredQueue present = transaction.queue(queue.path());
+          StoredQueue next = present.only(stored -> !isOwn(stored, entryId));
+          transaction.put(next, transaction.nextNumber());
+          return next.entries().size() < present.entries().size();
+        });
   }
 
   @Override
   public CompletionStage<@Nullable Void> update(Entry own, byte[] payload) {
     return store
         .change(own, Optional.of(payload))
-        .thenApply(
-            done -> {
-              if (!done) {
-                throw new StoreException(Outcome.NOT_DONE, "the entry " + own + " is gone");
-              }
-              return null;
-            });
+        .thenApply(done -> {
+          if (!done) {
+            throw new StoreException(Outcome.NOT_DONE, "the entry " + own + " is gone");
+          }
+          return null;
+        });
   }
 
   @Override
@@ -429,13 +421,12 @@ final class KubernetesSession implements StoreSession {
   public CompletionStage<WriteOutcome> write(Optional<Entry> guard, List<Mutation> writes) {
     return store
         .writer()
-        .change(
-            transaction -> {
-              if (writes.stream().anyMatch(Mutation::ephemeral) && guard.isEmpty()) {
-                requireExists(transaction);
-              }
-              return CellWrites.apply(transaction, guard, writes, id);
-            });
+        .change(transaction -> {
+          if (writes.stream().anyMatch(Mutation::ephemeral) && guard.isEmpty()) {
+            requireExists(transaction);
+          }
+          return CellWrites.apply(transaction, guard, writes, id);
+        });
   }
 
   @Override
@@ -448,12 +439,11 @@ final class KubernetesSession implements StoreSession {
         .writer()
         .change(transaction -> transaction.endSession(id))
         .thenCompose(done -> store.server().delete(id, Map.of("uid", uid)))
-        .thenApply(
-            done -> {
-              deleted = true;
-              // A closing connection waits only for the sessions that it still knows.
-              store.forget(this);
-              return null;
-            });
+        .thenApply(done -> {
+          deleted = true;
+          // A closing connection waits only for the sessions that it still knows.
+          store.forget(this);
+          return null;
+        });
   }
 }

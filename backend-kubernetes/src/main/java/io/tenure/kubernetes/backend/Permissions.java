@@ -35,12 +35,11 @@ final class Permissions {
   }
 
   private static CompletableFuture<Boolean> check(CompletableFuture<Reply> probe) {
-    return probe.thenApply(
-        reply -> {
-          if (reply.status() == ErrorMapper.FORBIDDEN) {
-            throw new StoreException(Outcome.REFUSED, reply.text());
-          }
-          return true;
-        });
+    return probe.thenApply(reply -> {
+      if (reply.status() == ErrorMapper.FORBIDDEN) {
+        throw new StoreException(Outcome.REFUSED, reply.text());
+      }
+      return true;
+    });
   }
 }

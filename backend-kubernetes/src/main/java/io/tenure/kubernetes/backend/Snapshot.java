@@ -44,12 +44,11 @@ record Snapshot(long version, Annotations annotations, String holder, boolean is
     Map<String, Object> metadata = Json.object(lease, "metadata");
     Map<String, String> texts = new HashMap<>();
     Json.object(metadata, "annotations")
-        .forEach(
-            (name, text) -> {
-              if (name.startsWith(Keys.PREFIX)) {
-                texts.put(name, text.toString());
-              }
-            });
+        .forEach((name, text) -> {
+          if (name.startsWith(Keys.PREFIX)) {
+            texts.put(name, text.toString());
+          }
+        });
     if (!FORMAT.equals(texts.get(Keys.FORMAT))) {
       throw new StoreException(
           Outcome.REFUSED,

@@ -40,15 +40,14 @@ record StoredEntry(String name, long number, String session, String payload) {
   /** Converts this entry for the core, or returns empty if its name is not in Tenure's format. */
   Optional<Entry> entry(QueueName queue, boolean withPayload) {
     return EntryName.parse(name)
-        .map(
-            is ->
-                new Entry(
-                    queue,
-                    is.id(),
-                    is.kind(),
-                    number,
-                    number,
-                    session,
-                    withPayload ? Optional.of(Encoding.decode(payload)) : Optional.empty()));
+        .map(is ->
+            new Entry(
+                queue,
+                is.id(),
+                is.kind(),
+                number,
+                number,
+                session,
+                withPayload ? Optional.of(Encoding.decode(payload)) : Optional.empty()));
   }
 }

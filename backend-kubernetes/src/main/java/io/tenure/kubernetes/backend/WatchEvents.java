@@ -27,18 +27,16 @@ final class WatchEvents implements Flow.Subscriber<String>, AutoCloseable {
    * Attaches the HTTP request, so that its failure ends the watch and closing the watch cancels it.
    */
   void startedBy(CompletableFuture<?> request) {
-    request.whenComplete(
-        (answer, error) -> {
-          if (error != null) {
-            onError(error);
-          }
-        });
-    lines.whenComplete(
-        (subscription, closed) -> {
-          if (closed != null) {
-            request.cancel(true);
-          }
-        });
+    request.whenComplete((answer, error) -> {
+      if (error != null) {
+        onError(error);
+      }
+    });
+    lines.whenComplete((subscription, closed) -> {
+      if (closed != null) {
+        request.cancel(true);
+      }
+    });
   }
 
   @Override

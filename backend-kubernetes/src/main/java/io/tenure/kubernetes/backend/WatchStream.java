@@ -71,11 +71,10 @@ final class WatchStream {
         .mark()
         .epoch()
         .end()
-        .thenRun(
-            () -> {
-              restartAfterRegression();
-              restart();
-            });
+        .thenRun(() -> {
+          restartAfterRegression();
+          restart();
+        });
   }
 
   /** Like {@link SnapshotCache#follow}, but also delivers the changes that other clients make. */
@@ -144,21 +143,20 @@ final class WatchStream {
   private void read(int thisRound) {
     cache
         .list()
-        .whenComplete(
-            (version, error) -> {
-              if (error != null) {
-                // The list request has failed. Try a plain GET of the Lease, because a starting
-                // server that is still filling its cache refuses lists but answers GETs.
-                cache.read();
-                after(AFTER_FAILURE_MILLIS, () -> restartIfCurrent(thisRound));
-                return;
-              }
-              synchronized (this) {
-                if (thisRound == round && running) {
-                  watch(thisRound, version);
-                }
-              }
-            });
+        .whenComplete((version, error) -> {
+          if (error != null) {
+            // The list request has failed. Try a plain GET of the Lease, because a starting
+            // server that is still filling its cache refuses lists but answers GETs.
+            cache.read();
+            after(AFTER_FAILURE_MILLIS, () -> restartIfCurrent(thisRound));
+            return;
+          }
+          synchronized (this) {
+            if (thisRound == round && running) {
+              watch(thisRound, version);
+            }
+          }
+        });
   }
 
   @GuardedBy("this")

@@ -114,14 +114,12 @@ final class Cluster implements AutoCloseable {
     Map<String, Object> metadata = new HashMap<>(Json.object(copy, "metadata"));
     copy.put("metadata", metadata);
     return () ->
-        eventually(
-            () -> {
-              // Like kubectl replace, it names the current version, which a client may outdate.
-              metadata.put(
-                  "resourceVersion", Long.toString(Reply.version(get(LEASES + "/" + lease))));
-              assertThat(send("PUT", LEASES + "/" + lease, Json.write(copy)).statusCode())
-                  .isEqualTo(200);
-            });
+        eventually(() -> {
+          // Like kubectl replace, it names the current version, which a client may outdate.
+          metadata.put("resourceVersion", Long.toString(Reply.version(get(LEASES + "/" + lease))));
+          assertThat(send("PUT", LEASES + "/" + lease, Json.write(copy)).statusCode())
+              .isEqualTo(200);
+        });
   }
 
   /** A Lease as etcd had it at a revision, or has it at 0; empty if that is not known. */

@@ -83,10 +83,9 @@ class ExpiryTest extends StoreTest {
 
     CompletableFuture<Optional<Lease>> attempt = pod.lock("x").tryAcquireAsync();
 
-    eventually(
-        () ->
-            assertThat(answer(probe.read(X, Detail.NAMES)).entries().stream().skip(1))
-                .anyMatch(entry -> !entry.toString().equals(first)));
+    eventually(() ->
+        assertThat(answer(probe.read(X, Detail.NAMES)).entries().stream().skip(1))
+            .anyMatch(entry -> !entry.toString().equals(first)));
     assertThat(attempt).isNotDone();
   }
 
@@ -109,15 +108,13 @@ class ExpiryTest extends StoreTest {
     long begun = System.nanoTime();
     shorten(dead, TTL, Instant.EPOCH);
 
-    eventually(
-        () -> {
-          try (Store pod =
-              (Store) cluster.builder().named(name).build().open(spec(Eventually.BOUND))) {
-            answer(pod.cache().read());
-            answer(pod.expiry().awaitEnd(dead.id(), TTL.toNanos() / 10));
-            assertThat(answer(pod.read(X, Detail.NAMES)).entries()).isEmpty();
-          }
-        });
+    eventually(() -> {
+      try (Store pod = (Store) cluster.builder().named(name).build().open(spec(Eventually.BOUND))) {
+        answer(pod.cache().read());
+        answer(pod.expiry().awaitEnd(dead.id(), TTL.toNanos() / 10));
+        assertThat(answer(pod.read(X, Detail.NAMES)).entries()).isEmpty();
+      }
+    });
     assertThat(System.nanoTime() - begun).isGreaterThanOrEqualTo(TTL.toNanos());
   }
 
@@ -178,11 +175,10 @@ class ExpiryTest extends StoreTest {
     Store store = eager(gateway);
     answer(store.read(X, Detail.NAMES));
 
-    eventually(
-        () ->
-            assertThat(gateway.requests)
-                .filteredOn(it -> it.contains("labelSelector"))
-                .hasSizeGreaterThan(1));
+    eventually(() ->
+        assertThat(gateway.requests)
+            .filteredOn(it -> it.contains("labelSelector"))
+            .hasSizeGreaterThan(1));
     assertThat(answer(store.read(X, Detail.NAMES)).entries()).hasSize(1);
   }
 
@@ -214,10 +210,8 @@ class ExpiryTest extends StoreTest {
     Store store = eager(gateway);
     answer(store.cache().read());
     closing(store.expiry().pollWhileWaiting(Optional.of(awaited)));
-    eventually(
-        () ->
-            assertThat(String.join(" ", gateway.requests))
-                .matches(".*(GET \\S+" + awaited + " ?){3}"));
+    eventually(() ->
+        assertThat(String.join(" ", gateway.requests)).matches(".*(GET \\S+" + awaited + " ?){3}"));
 
     shorten(many.get(0), Duration.ofSeconds(1), Instant.now());
     eventually(
@@ -264,17 +258,16 @@ class ExpiryTest extends StoreTest {
     answer(
         other
             .writer()
-            .change(
-                transaction -> {
-                  long number = transaction.nextNumber();
-                  transaction.openSession("dead", "dead");
-                  transaction.put(
-                      transaction
-                          .queue(X.path())
-                          .plus(new StoredEntry("w." + "0".repeat(32), number, "dead", "'")),
-                      number);
-                  return true;
-                }));
+            .change(transaction -> {
+              long number = transaction.nextNumber();
+              transaction.openSession("dead", "dead");
+              transaction.put(
+                  transaction
+                      .queue(X.path())
+                      .plus(new StoredEntry("w." + "0".repeat(32), number, "dead", "'")),
+                  number);
+              return true;
+            }));
 
     eventually(() -> assertThat(answer(other.read(X, Detail.NAMES)).entries()).isEmpty());
   }

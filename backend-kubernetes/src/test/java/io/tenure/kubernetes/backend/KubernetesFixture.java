@@ -142,16 +142,15 @@ final class KubernetesFixture implements BackendFixture {
   void deleteCells() {
     List<StoredCell> cells =
         Eventually.answer(operator.cache().read()).annotations().cells().toList();
-    change(
-        transaction -> {
-          for (StoredCell cell : cells) {
-            transaction.put(
-                new StoredCell(
-                    cell.path(), transaction.nextNumber(), Annotations.EVERYONE, Optional.empty()));
-          }
-          transaction.deleteEmpty(0);
-          return true;
-        });
+    change(transaction -> {
+      for (StoredCell cell : cells) {
+        transaction.put(
+            new StoredCell(
+                cell.path(), transaction.nextNumber(), Annotations.EVERYONE, Optional.empty()));
+      }
+      transaction.deleteEmpty(0);
+      return true;
+    });
   }
 
   /** Half of a Lease, with room for Base64 and for other tests' clients. */
@@ -183,34 +182,31 @@ final class KubernetesFixture implements BackendFixture {
 
   @Override
   public void plantForeign(QueueName queue, String name, byte[] bytes) {
-    change(
-        transaction -> {
-          long number = transaction.nextNumber();
-          StoredEntry foreign =
-              new StoredEntry(name, number, Annotations.EVERYONE, Encoding.encode(bytes));
-          transaction.put(transaction.queue(queue.path()).plus(foreign), number);
-          return true;
-        });
+    change(transaction -> {
+      long number = transaction.nextNumber();
+      StoredEntry foreign =
+          new StoredEntry(name, number, Annotations.EVERYONE, Encoding.encode(bytes));
+      transaction.put(transaction.queue(queue.path()).plus(foreign), number);
+      return true;
+    });
   }
 
   @Override
   public void deleteEntry(QueueName queue, String entryId) {
     boolean was =
-        change(
-            transaction ->
-                transaction.change(queue.path(), it -> it.hasId(entryId), Optional.empty()));
+        change(transaction ->
+            transaction.change(queue.path(), it -> it.hasId(entryId), Optional.empty()));
     assertThat(was).as("entry %s", entryId).isTrue();
   }
 
   @Override
   public void deleteQueue(QueueName queue) {
-    change(
-        transaction -> {
-          transaction.put(
-              transaction.queue(queue.path()).only(stored -> false), transaction.nextNumber());
-          transaction.deleteEmpty(0);
-          return true;
-        });
+    change(transaction -> {
+      transaction.put(
+          transaction.queue(queue.path()).only(stored -> false), transaction.nextNumber());
+      transaction.deleteEmpty(0);
+      return true;
+    });
   }
 
   @Override

@@ -144,9 +144,8 @@ class OutageTest extends StoreTest {
     cluster.allow(cluster.account());
     cluster.allow(next);
 
-    eventually(
-        () ->
-            assertThat(failure(session.heartbeat())).hasMessageContaining("SSLHandshakeException"));
+    eventually(() ->
+        assertThat(failure(session.heartbeat())).hasMessageContaining("SSLHandshakeException"));
     Files.write(first.resolve("ca.crt"), Files.readAllBytes(next.resolve("ca.crt")));
     assertThat(failure(session.heartbeat())).hasMessageContaining("with 401");
     Files.write(first.resolve("token"), Files.readAllBytes(next.resolve("token")));
@@ -166,11 +165,10 @@ class OutageTest extends StoreTest {
     String forgotten = "resourceVersion=" + answer(store.cache().read()).version() + "&";
     Recorder<QueueView> views = watch(store);
 
-    eventually(
-        () ->
-            assertThat(gateway.requests)
-                .filteredOn(it -> it.contains("watch=1"))
-                .hasSizeGreaterThan(1));
+    eventually(() ->
+        assertThat(gateway.requests)
+            .filteredOn(it -> it.contains("watch=1"))
+            .hasSizeGreaterThan(1));
     assertThat(gateway.requests).filteredOn(it -> it.contains(forgotten)).hasSize(1);
     awaitEntry(views, enqueue(holder, X));
   }
@@ -202,17 +200,16 @@ class OutageTest extends StoreTest {
     List<StoreSession> sessions =
         Stream.generate(() -> answer(store.openSession())).limit(3).toList();
     List<CompletableFuture<Duration>> renewals = new ArrayList<>();
-    eventually(
-        () -> {
-          sessions.forEach(session -> renewals.add(session.heartbeat().toCompletableFuture()));
-          renewals.forEach(renewal -> answer(renewal.exceptionally(error -> Duration.ZERO)));
-          assertThat(
-                  busy.send("GET", "/metrics", "")
-                      .body()
-                      .lines()
-                      .anyMatch(it -> it.contains("code=\"429\"") && it.contains("PATCH")))
-              .isTrue();
-        });
+    eventually(() -> {
+      sessions.forEach(session -> renewals.add(session.heartbeat().toCompletableFuture()));
+      renewals.forEach(renewal -> answer(renewal.exceptionally(error -> Duration.ZERO)));
+      assertThat(
+              busy.send("GET", "/metrics", "")
+                  .body()
+                  .lines()
+                  .anyMatch(it -> it.contains("code=\"429\"") && it.contains("PATCH")))
+          .isTrue();
+    });
 
     assertThat(renewals).allMatch(renewal -> answer(renewal).equals(LONG_TTL));
   }
@@ -272,10 +269,9 @@ class OutageTest extends StoreTest {
       etcd.replaceBy(backup);
       startAgain(own);
 
-      eventually(
-          () ->
-              assertThat(((StoreException) failure(session.heartbeat())).outcome())
-                  .isEqualTo(Outcome.STORE_REGRESSED));
+      eventually(() ->
+          assertThat(((StoreException) failure(session.heartbeat())).outcome())
+              .isEqualTo(Outcome.STORE_REGRESSED));
       // From a version of the future, so the server says nothing, until any answer shows that.
       Recorder<QueueView> views = watch(idle);
       awaitSuccess(() -> idle.cache().read());

@@ -109,10 +109,9 @@ abstract class StoreTest {
   /** Returns when the client has its place in the queue of x. */
   CompletableFuture<Lease> waiting(CoordinationClient client) {
     CompletableFuture<Lease> lease = client.lock("x").acquireAsync();
-    eventually(
-        () ->
-            assertThat(Snapshot.of(lease(name)).annotations().queue(X.path()).entries())
-                .anyMatch(entry -> client.health().session().equals(Optional.of(entry.session()))));
+    eventually(() ->
+        assertThat(Snapshot.of(lease(name)).annotations().queue(X.path()).entries())
+            .anyMatch(entry -> client.health().session().equals(Optional.of(entry.session()))));
     return lease;
   }
 
@@ -137,11 +136,9 @@ abstract class StoreTest {
 
   /** A client that lists a session as it was would not look again for a quarter of its long TTL. */
   private void awaitServersMemory() {
-    eventually(
-        () ->
-            assertThat(
-                    Set.copyOf(
-                        Json.list(cluster.get(Cluster.LEASES + "?resourceVersion=0"), "items")))
-                .isEqualTo(Set.copyOf(Json.list(cluster.get(Cluster.LEASES), "items"))));
+    eventually(() ->
+        assertThat(
+                Set.copyOf(Json.list(cluster.get(Cluster.LEASES + "?resourceVersion=0"), "items")))
+            .isEqualTo(Set.copyOf(Json.list(cluster.get(Cluster.LEASES), "items"))));
   }
 }

@@ -75,19 +75,17 @@ class StoredDataTest extends StoredDataContract {
       answer(
           store
               .writer()
-              .change(
-                  transaction -> {
-                    long number = transaction.nextNumber();
-                    if (EntryName.parse(last).isPresent()) {
-                      StoredQueue queue = transaction.queue(key.key().substring(0, slash));
-                      transaction.put(
-                          queue.plus(new StoredEntry(last, number, session, value)), number);
-                    } else {
-                      transaction.put(
-                          new StoredCell(key.key(), number, session, Optional.of(value)));
-                    }
-                    return true;
-                  }));
+              .change(transaction -> {
+                long number = transaction.nextNumber();
+                if (EntryName.parse(last).isPresent()) {
+                  StoredQueue queue = transaction.queue(key.key().substring(0, slash));
+                  transaction.put(
+                      queue.plus(new StoredEntry(last, number, session, value)), number);
+                } else {
+                  transaction.put(new StoredCell(key.key(), number, session, Optional.of(value)));
+                }
+                return true;
+              }));
     }
 
     @Override

@@ -111,11 +111,10 @@ class MongoFencingGuardTest {
     var guard = MongoFencingGuard.onCollection(database.getCollection("tenure_fence"));
     guard.seal("accounts/42", lease.token());
     try (ClientSession session = client.startSession()) {
-      session.withTransaction(
-          () -> {
-            guard.admit(session, "accounts/42", lease.token());
-            return accounts.updateOne(session, eq("_id", 42), inc("balance", -100));
-          });
+      session.withTransaction(() -> {
+        guard.admit(session, "accounts/42", lease.token());
+        return accounts.updateOne(session, eq("_id", 42), inc("balance", -100));
+      });
     }
 
     assertThat(balance()).isEqualTo(900);

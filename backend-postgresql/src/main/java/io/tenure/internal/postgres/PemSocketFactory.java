@@ -107,9 +107,8 @@ public final class PemSocketFactory extends WrappedFactory {
   public static Optional<PemFault> faultOfIdentity(Properties properties) {
     return named(properties, KEY)
         .flatMap(PemFault::inKey)
-        .or(
-            () ->
-                used(properties, CERTIFICATE, "postgresql.crt").flatMap(PemFault::inCertificates));
+        .or(() ->
+            used(properties, CERTIFICATE, "postgresql.crt").flatMap(PemFault::inCertificates));
   }
 
   /**

@@ -41,7 +41,8 @@ public final class Pgpool implements AutoCloseable {
       pgpool2 libpq5 libmemcached11 libhashkit2 libssl3 libldap-2.5-0 libsasl2-2
       libgssapi-krb5-2 libkrb5-3 libkrb5support0 libk5crypto3 libcom-err2 libkeyutils1
       libgnutls30 libnettle8 libhogweed6 libgmp10 libp11-kit0 libffi8 libidn2-0 libunistring2
-      libtasn1-6""";
+      libtasn1-6\
+      """;
 
   private final ProcessRuntime process;
   private final Path root;
@@ -109,33 +110,33 @@ public final class Pgpool implements AutoCloseable {
     StoreServer primary = servers.leader();
     StoreServer standby = servers.followers().get(0);
     return """
-        backend_clustering_mode = streaming_replication
-        listen_addresses = '127.0.0.1'
-        port = %1$d
-        pcp_listen_addresses = ''
-        pcp_port = %1$d
-        pcp_socket_dir = '/tmp'
-        socket_dir = '/tmp'
-        pid_file_name = '%2$s/pgpool.pid'
-        logdir = '%2$s'
-        pool_passwd = ''
-        sr_check_user = '%3$s'
-        backend_hostname0 = '%4$s'
-        backend_port0 = %5$d
-        backend_weight0 = 0
-        backend_flag0 = 'ALWAYS_PRIMARY|DISALLOW_TO_FAILOVER'
-        backend_hostname1 = '%6$s'
-        backend_port1 = %7$d
-        backend_weight1 = 1
-        backend_flag1 = 'DISALLOW_TO_FAILOVER'
-        connection_cache = off
-        max_pool = 1
-        serialize_accept = on
-        child_life_time = 0
-        load_balance_mode = on
-        disable_load_balance_on_write = off
-        write_function_list = 'nextval,setval,lastval,currval'
-        """
+    backend_clustering_mode = streaming_replication
+    listen_addresses = '127.0.0.1'
+    port = %1$d
+    pcp_listen_addresses = ''
+    pcp_port = %1$d
+    pcp_socket_dir = '/tmp'
+    socket_dir = '/tmp'
+    pid_file_name = '%2$s/pgpool.pid'
+    logdir = '%2$s'
+    pool_passwd = ''
+    sr_check_user = '%3$s'
+    backend_hostname0 = '%4$s'
+    backend_port0 = %5$d
+    backend_weight0 = 0
+    backend_flag0 = 'ALWAYS_PRIMARY|DISALLOW_TO_FAILOVER'
+    backend_hostname1 = '%6$s'
+    backend_port1 = %7$d
+    backend_weight1 = 1
+    backend_flag1 = 'DISALLOW_TO_FAILOVER'
+    connection_cache = off
+    max_pool = 1
+    serialize_accept = on
+    child_life_time = 0
+    load_balance_mode = on
+    disable_load_balance_on_write = off
+    write_function_list = 'nextval,setval,lastval,currval'
+    """
         .formatted(
             port,
             root,

@@ -42,13 +42,12 @@ public final class AttemptComparison {
       List<Future<?>> running = new ArrayList<>();
       for (Locker client : clients) {
         running.add(
-            threads.submit(
-                () -> {
-                  do {
-                    grants.add(client.tryCycle("polled") ? 1 : 0);
-                  } while (System.nanoTime() - begun < seconds * 1e9);
-                  return null;
-                }));
+            threads.submit(() -> {
+              do {
+                grants.add(client.tryCycle("polled") ? 1 : 0);
+              } while (System.nanoTime() - begun < seconds * 1e9);
+              return null;
+            }));
       }
       for (Future<?> thread : running) {
         thread.get();

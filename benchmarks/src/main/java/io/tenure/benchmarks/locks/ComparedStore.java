@@ -134,7 +134,8 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
         roundTrip,
         """
         CREATE TABLE shedlock (name VARCHAR(64) PRIMARY KEY, locked_by VARCHAR(255),
-          locked_at DATETIME(3), lock_until DATETIME(3))""",
+          locked_at DATETIME(3), lock_until DATETIME(3))\
+        """,
         pool -> JdbcBackend.builder(pool).allowTwoHoldersAfterDataLoss().build());
   }
 
@@ -145,7 +146,8 @@ record ComparedStore(StoreServer server, Library tenure, List<Library> peers, Ru
         roundTrip,
         """
         CREATE TABLE shedlock (name text PRIMARY KEY, locked_by text, locked_at timestamp,
-          lock_until timestamp)""",
+          lock_until timestamp)\
+        """,
         PostgresBackend::using);
   }
 

@@ -128,12 +128,11 @@ public final class DocumentedLimits implements AutoCloseable {
 
   private CoordinationClient connect(Backend backend) {
     CoordinationClient client = CoordinationClient.create(backend);
-    client.onEvent(
-        event -> {
-          if (event instanceof CoordinationEvent.SessionLost) {
-            lostSessions.incrementAndGet();
-          }
-        });
+    client.onEvent(event -> {
+      if (event instanceof CoordinationEvent.SessionLost) {
+        lostSessions.incrementAndGet();
+      }
+    });
     clients.add(client);
     return client;
   }

@@ -79,11 +79,10 @@ final class SlowLink implements AutoCloseable {
       AtomicBoolean isAnswered = new AtomicBoolean(true);
       Runnable countRequest = () -> requests.addAndGet(isAnswered.getAndSet(false) ? 1 : 0);
       connections.incrementAndGet();
-      start(
-          () -> {
-            untilClosed(() -> forward(client, upstream, countRequest));
-            connections.decrementAndGet();
-          });
+      start(() -> {
+        untilClosed(() -> forward(client, upstream, countRequest));
+        connections.decrementAndGet();
+      });
       start(() -> forward(upstream, client, () -> isAnswered.set(true)));
     }
   }

@@ -35,7 +35,8 @@ final class SqliteRivals {
     sql.execute(
         """
         CREATE TABLE shedlock (name TEXT PRIMARY KEY ON CONFLICT IGNORE, locked_by TEXT,
-          locked_at TIMESTAMP, lock_until TIMESTAMP)""");
+          locked_at TIMESTAMP, lock_until TIMESTAMP)\
+        """);
 
     return new Rivals(
         "SQLite " + sql.queryForObject("SELECT sqlite_version()", String.class),

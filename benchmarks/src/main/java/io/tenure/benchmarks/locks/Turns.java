@@ -34,15 +34,14 @@ final class Turns {
     for (int i = 0; i < count; i++) {
       String name = "name-" + i;
       running.add(
-          threads.submit(
-              () -> {
-                int cycles = 0;
-                do {
-                  locker.cycle(newNames ? newName() : name);
-                  cycles++;
-                } while (System.nanoTime() - begun < seconds * 1e9);
-                return cycles;
-              }));
+          threads.submit(() -> {
+            int cycles = 0;
+            do {
+              locker.cycle(newNames ? newName() : name);
+              cycles++;
+            } while (System.nanoTime() - begun < seconds * 1e9);
+            return cycles;
+          }));
     }
     long cycles = 0;
     for (Future<Integer> thread : running) {
@@ -56,13 +55,12 @@ final class Turns {
       ExecutorService threads, Client holder, Client waiter, long waitMillis) throws Exception {
     AutoCloseable held = holder.acquire("passed");
     Future<Long> next =
-        threads.submit(
-            () -> {
-              AutoCloseable own = waiter.acquire("passed");
-              long now = System.nanoTime();
-              own.close();
-              return now;
-            });
+        threads.submit(() -> {
+          AutoCloseable own = waiter.acquire("passed");
+          long now = System.nanoTime();
+          own.close();
+          return now;
+        });
     Thread.sleep(waitMillis);
     long released = System.nanoTime();
     held.close();

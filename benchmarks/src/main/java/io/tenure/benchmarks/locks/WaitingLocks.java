@@ -54,7 +54,8 @@ record WaitingLocks(Acquirer acquirer, AutoCloseable stop) {
             """
             CREATE TABLE IF NOT EXISTS INT_LOCK (LOCK_KEY CHAR(36), REGION VARCHAR(100),
               CLIENT_ID CHAR(36), CREATED_DATE %1$s NOT NULL, EXPIRED_AFTER %1$s NOT NULL,
-              PRIMARY KEY (LOCK_KEY, REGION))"""
+              PRIMARY KEY (LOCK_KEY, REGION))\
+            """
                 .formatted(url.startsWith("jdbc:postgresql") ? "TIMESTAMP" : "DATETIME(6)"));
     DefaultLockRepository repository = new DefaultLockRepository(pool);
     repository.setTransactionManager(new JdbcTransactionManager(pool));

@@ -37,12 +37,11 @@ class ArrivalRoundTest {
   void callsKeepArrivingWhileNoneIsGranted() throws Exception {
     CountDownLatch arrived = new CountDownLatch(ALL_CALLS);
     WaitingLocks stalled =
-        client(
-            name -> {
-              arrived.countDown();
-              arrived.await();
-              return acquire();
-            });
+        client(name -> {
+          arrived.countDown();
+          arrived.await();
+          return acquire();
+        });
 
     assertThat(round(1).run(manyThreads, List.of(stalled))).hasSize(CALLS);
   }
@@ -75,11 +74,10 @@ class ArrivalRoundTest {
     List<WaitingLocks> clients = new ArrayList<>();
     for (String client : List.of("first", "second")) {
       clients.add(
-          client(
-              name -> {
-                calls.add(client + " " + name);
-                return acquire();
-              }));
+          client(name -> {
+            calls.add(client + " " + name);
+            return acquire();
+          }));
     }
     round.run(oneThread, clients);
     return calls;

@@ -131,11 +131,10 @@ class GrowthTest {
             "a run", List.of(small.run(), large.run().beyond(idleFleet)),
             "a takeover",
                 List.of(small.takeover(), large.takeover().beyond(mostWhileIdle(large, 1))))
-        .forEach(
-            (what, costs) ->
-                assertThat(amount.applyAsDouble(costs.get(1)))
-                    .as("the %s of %s in %s", unit, what, rows)
-                    .isLessThan(MAX_GROWTH * amount.applyAsDouble(costs.get(0))));
+        .forEach((what, costs) ->
+            assertThat(amount.applyAsDouble(costs.get(1)))
+                .as("the %s of %s in %s", unit, what, rows)
+                .isLessThan(MAX_GROWTH * amount.applyAsDouble(costs.get(0))));
   }
 
   /** A key has five cells. */

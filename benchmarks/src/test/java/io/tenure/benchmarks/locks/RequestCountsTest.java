@@ -63,12 +63,11 @@ class RequestCountsTest {
     }
     double concurrent = measured.remove(Scenario.MANY_NAMES).requests();
     assertThat(measured)
-        .allSatisfy(
-            (scenario, figures) -> {
-              int most = scenario == Scenario.MANY_CLIENTS ? contended : uncontended;
-              assertThat(figures.requests()).isBetween(2.0, most + TOLERANCE);
-              assertThat(figures.writes()).isBetween(1.5, 2 + TOLERANCE);
-            });
+        .allSatisfy((scenario, figures) -> {
+          int most = scenario == Scenario.MANY_CLIENTS ? contended : uncontended;
+          assertThat(figures.requests()).isBetween(2.0, most + TOLERANCE);
+          assertThat(figures.writes()).isBetween(1.5, 2 + TOLERANCE);
+        });
     return concurrent;
   }
 
@@ -103,13 +102,12 @@ class RequestCountsTest {
     for (Locker client : clients) {
       for (int thread = 0; thread < scenario.threadsPerClient; thread++) {
         String name = scenario.nameFor(thread);
-        callers.add(
-            () -> {
-              for (int i = 0; i < cyclesPerThread; i++) {
-                client.cycle(name);
-              }
-              return null;
-            });
+        callers.add(() -> {
+          for (int i = 0; i < cyclesPerThread; i++) {
+            client.cycle(name);
+          }
+          return null;
+        });
       }
     }
     ExecutorService threads = Executors.newFixedThreadPool(callers.size());

@@ -25,11 +25,10 @@ public final class SuspiciousNames {
    */
   public static Optional<String> warning(String setting, String name) {
     return flaw(name)
-        .map(
-            flaw ->
-                ("%s '%s' %s. Tenure uses it unchanged, so replicas that spell it differently"
-                        + " do not exclude each other: stop all replicas before you correct it")
-                    .formatted(setting, Printable.line(name), flaw));
+        .map(flaw ->
+            ("%s '%s' %s. Tenure uses it unchanged, so replicas that spell it differently"
+                    + " do not exclude each other: stop all replicas before you correct it")
+                .formatted(setting, Printable.line(name), flaw));
   }
 
   private static Optional<String> flaw(String name) {

@@ -106,12 +106,11 @@ public final class FirstContact {
       return completedFuture(explain(failure, false));
     }
     return examine(probe, servers)
-        .thenApply(
-            result ->
-                result
-                    .verdict()
-                    .map(verdict -> explained(failure, verdict, shown))
-                    .orElseGet(() -> explain(failure, false)));
+        .thenApply(result ->
+            result
+                .verdict()
+                .map(verdict -> explained(failure, verdict, shown))
+                .orElseGet(() -> explain(failure, false)));
   }
 
   private StoreException explained(
@@ -173,12 +172,9 @@ public final class FirstContact {
     return findings.stream()
         .sorted(Comparator.comparing(FirstContact::isUnreachable))
         .limit(isLocal ? 1 : Long.MAX_VALUE)
-        .map(
-            finding ->
-                finding.map(
-                    it ->
-                        new Verdict(
-                            it.mistake(), name + " " + it.evidence(), it.mistake().isDefinite())))
+        .map(finding ->
+            finding.map(it ->
+                new Verdict(it.mistake(), name + " " + it.evidence(), it.mistake().isDefinite())))
         .reduce(FirstContact::combined)
         .orElseThrow();
   }

@@ -97,11 +97,10 @@ public record ServerProbe(
     }
     boolean speaksTls =
         shakeHands(host, server, SSLContext.getDefault())
-            .map(
-                failure ->
-                    ConnectionMistake.shownBy(failure)
-                        .filter(mistake -> mistake != ConnectionMistake.SERVER_HAS_NO_TLS)
-                        .isPresent())
+            .map(failure ->
+                ConnectionMistake.shownBy(failure)
+                    .filter(mistake -> mistake != ConnectionMistake.SERVER_HAS_NO_TLS)
+                    .isPresent())
             .orElse(true);
     if (speaksTls) {
       return Optional.of(

@@ -87,15 +87,14 @@ public final class ServerSearch {
   }
 
   private void probeLater(CompletableFuture<?> read, IntConsumer probe, int number) {
-    later.execute(
-        () -> {
-          if (!read.isDone() && !ended.isDone()) {
-            probe.accept(number);
-            if (number < MAX_OTHERS) {
-              probeLater(read, probe, number + 1);
-            }
-          }
-        });
+    later.execute(() -> {
+      if (!read.isDone() && !ended.isDone()) {
+        probe.accept(number);
+        if (number < MAX_OTHERS) {
+          probeLater(read, probe, number + 1);
+        }
+      }
+    });
   }
 
   private static <T> void sendAgain(

@@ -156,15 +156,14 @@ final class CrashSweep {
   /** Sends a request from the lane, where the client is also marked as closed. */
   private <T> CompletableFuture<T> send(Supplier<CompletionStage<T>> request) {
     CompletableFuture<T> answer = new CompletableFuture<>();
-    context.lane.execute(
-        () -> {
-          if (context.resources.isClosed()) {
-            answer.completeExceptionally(
-                new StoreException(StoreException.Outcome.NOT_DONE, "the client is closed"));
-          } else {
-            context.calls.call(request, answer::complete, answer::completeExceptionally);
-          }
-        });
+    context.lane.execute(() -> {
+      if (context.resources.isClosed()) {
+        answer.completeExceptionally(
+            new StoreException(StoreException.Outcome.NOT_DONE, "the client is closed"));
+      } else {
+        context.calls.call(request, answer::complete, answer::completeExceptionally);
+      }
+    });
     return answer;
   }
 

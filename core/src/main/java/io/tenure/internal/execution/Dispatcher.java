@@ -275,20 +275,18 @@ public final class Dispatcher implements AutoCloseable {
    * This method is called while the JVM shuts down.
    */
   void giveUpExiting() {
-    waitedFor.forEach(
-        (thread, exits) -> {
-          if (isExiting(thread) && waitedFor.remove(thread, exits)) {
-            exits.run();
-          }
-        });
+    waitedFor.forEach((thread, exits) -> {
+      if (isExiting(thread) && waitedFor.remove(thread, exits)) {
+        exits.run();
+      }
+    });
   }
 
   private static boolean isExiting(Thread thread) {
     return Stream.of(thread.getStackTrace())
-        .anyMatch(
-            frame ->
-                frame.getClassName().equals("java.lang.Runtime")
-                    && frame.getMethodName().equals("exit"));
+        .anyMatch(frame ->
+            frame.getClassName().equals("java.lang.Runtime")
+                && frame.getMethodName().equals("exit"));
   }
 
   /** Returns whether the current thread is running one of this dispatcher's calls. */

@@ -103,15 +103,14 @@ public final class SingleAttempts {
     List<QueueName> queues = specs.keySet().stream().filter(this::isContended).toList();
     List<CompletableFuture<List<Entry>>> reads = queues.stream().map(read).toList();
     return Stages.all(reads)
-        .thenCompose(
-            done -> {
-              List<Entry> present = reads.stream().flatMap(one -> one.join().stream()).toList();
-              if (isTaken(specs, grants, present)) {
-                present.stream().map(Entry::queue).distinct().forEach(this::refused);
-                return completedFuture(List.of());
-              }
-              return enqueue.get().thenApply(answers -> remember(answers, grants));
-            });
+        .thenCompose(done -> {
+          List<Entry> present = reads.stream().flatMap(one -> one.join().stream()).toList();
+          if (isTaken(specs, grants, present)) {
+            present.stream().map(Entry::queue).distinct().forEach(this::refused);
+            return completedFuture(List.of());
+          }
+          return enqueue.get().thenApply(answers -> remember(answers, grants));
+        });
   }
 
   private List<Enqueued> remember(List<Enqueued> answers, Predicate<List<Entry>> grants) {

@@ -87,14 +87,13 @@ final class EntryWatch implements EntryListener {
   }
 
   private void end(Runnable event) {
-    report(
-        () -> {
-          over = true;
-          // The event may unblock a waiting entry. End expired sessions first, so that an entry
-          // whose session has passed its deadline is not granted the lock.
-          context.sessions.endExpiredSessions();
-          event.run();
-        });
+    report(() -> {
+      over = true;
+      // The event may unblock a waiting entry. End expired sessions first, so that an entry
+      // whose session has passed its deadline is not granted the lock.
+      context.sessions.endExpiredSessions();
+      event.run();
+    });
   }
 
   /**
@@ -103,12 +102,11 @@ final class EntryWatch implements EntryListener {
    * middle of that call.
    */
   private void report(Runnable event) {
-    context.lane.execute(
-        () -> {
-          if (!over) {
-            event.run();
-          }
-        });
+    context.lane.execute(() -> {
+      if (!over) {
+        event.run();
+      }
+    });
   }
 
   boolean isOver() {

@@ -173,12 +173,11 @@ public final class QueueObserver<T> implements ClientResource, Subscription {
   @Override
   public void close() {
     closed = true;
-    context.lane.execute(
-        () -> {
-          endWatch();
-          context.needs.met(this);
-          context.resources.remove(this);
-        });
+    context.lane.execute(() -> {
+      endWatch();
+      context.needs.met(this);
+      context.resources.remove(this);
+    });
   }
 
   @Override

@@ -40,20 +40,19 @@ public final class QueueReader {
     CompletableFuture<List<Candidate>> result = new CompletableFuture<>();
     Consumer<StoreException> failed =
         e -> result.completeExceptionally(Failures.of("read of " + queue, e));
-    context.lane.execute(
-        () -> {
-          if (context.resources.isClosed()) {
-            result.completeExceptionally(Failures.closed("read of " + queue));
-            return;
-          }
-          withGeneration(
-              generation ->
-                  context.calls.call(
-                      () -> context.store.read(queue, Detail.PAYLOADS),
-                      view -> complete(result, view, generation),
-                      failed),
-              failed);
-        });
+    context.lane.execute(() -> {
+      if (context.resources.isClosed()) {
+        result.completeExceptionally(Failures.closed("read of " + queue));
+        return;
+      }
+      withGeneration(
+          generation ->
+              context.calls.call(
+                  () -> context.store.read(queue, Detail.PAYLOADS),
+                  view -> complete(result, view, generation),
+                  failed),
+          failed);
+    });
     return result;
   }
 

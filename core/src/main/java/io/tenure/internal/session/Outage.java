@@ -104,13 +104,12 @@ public final class Outage {
 
   /** Checks in a later task, because the present task may still send or schedule a request. */
   private void checkForBreak() {
-    context.lane.execute(
-        () -> {
-          if (!isAsking()) {
-            askedEarlierNanos.addAndGet(lastedNanos());
-            askingSinceNanos = OptionalLong.empty();
-          }
-        });
+    context.lane.execute(() -> {
+      if (!isAsking()) {
+        askedEarlierNanos.addAndGet(lastedNanos());
+        askingSinceNanos = OptionalLong.empty();
+      }
+    });
   }
 
   private boolean isAsking() {
@@ -150,12 +149,11 @@ public final class Outage {
       return Optional.of(unreachable());
     }
     return Optional.ofNullable(failedOpenings)
-        .map(
-            it ->
-                new Obstacle(
-                    "no session could be opened",
-                    context.ticker.read() - it.sinceNanos(),
-                    it.newestFailure()))
+        .map(it ->
+            new Obstacle(
+                "no session could be opened",
+                context.ticker.read() - it.sinceNanos(),
+                it.newestFailure()))
         .filter(it -> it.lastedNanos() >= context.config.requestTimeoutNanos());
   }
 

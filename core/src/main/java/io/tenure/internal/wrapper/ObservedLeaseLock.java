@@ -41,20 +41,18 @@ public final class ObservedLeaseLock implements LeaseLock {
 
   @Override
   public void lock() {
-    enter(
-        () -> {
-          lock.lock();
-          return true;
-        });
+    enter(() -> {
+      lock.lock();
+      return true;
+    });
   }
 
   @Override
   public void lockInterruptibly() throws InterruptedException {
-    enter(
-        () -> {
-          lock.lockInterruptibly();
-          return true;
-        });
+    enter(() -> {
+      lock.lockInterruptibly();
+      return true;
+    });
   }
 
   @Override

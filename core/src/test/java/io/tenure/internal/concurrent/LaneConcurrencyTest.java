@@ -54,12 +54,11 @@ class LaneConcurrencyTest {
     @Operation
     public void giveOneThatGivesAnother(@Param(name = "giver") int submitter) {
       int outer = given.incrementAndGet();
-      lane.execute(
-          () -> {
-            int inner = given.incrementAndGet();
-            lane.execute(() -> run(0, inner));
-            run(submitter, outer);
-          });
+      lane.execute(() -> {
+        int inner = given.incrementAndGet();
+        lane.execute(() -> run(0, inner));
+        run(submitter, outer);
+      });
     }
 
     private void run(int submitter, int number) {

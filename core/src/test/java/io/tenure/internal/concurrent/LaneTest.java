@@ -25,11 +25,10 @@ class LaneTest {
   void aTaskSubmittedByATaskRunsAfterIt() {
     List<String> order = new ArrayList<>();
 
-    lane.execute(
-        () -> {
-          lane.execute(() -> order.add("second"));
-          order.add("first");
-        });
+    lane.execute(() -> {
+      lane.execute(() -> order.add("second"));
+      order.add("first");
+    });
 
     assertThat(order).containsExactly("first", "second");
   }
@@ -39,11 +38,10 @@ class LaneTest {
   void aTaskThatThrowsEndsNothing() {
     List<String> order = new ArrayList<>();
 
-    lane.execute(
-        () -> {
-          lane.execute(() -> order.add("next"));
-          throw new IllegalStateException("for this test");
-        });
+    lane.execute(() -> {
+      lane.execute(() -> order.add("next"));
+      throw new IllegalStateException("for this test");
+    });
     lane.execute(() -> order.add("later"));
 
     assertThat(order).containsExactly("next", "later");
@@ -58,16 +56,14 @@ class LaneTest {
     List<Thread> submitters = new ArrayList<>();
     for (int i = 0; i < threads; i++) {
       Thread submitter =
-          new Thread(
-              () -> {
-                for (int n = 0; n < each; n++) {
-                  lane.execute(
-                      () -> {
-                        unguarded[0]++;
-                        done.countDown();
-                      });
-                }
+          new Thread(() -> {
+            for (int n = 0; n < each; n++) {
+              lane.execute(() -> {
+                unguarded[0]++;
+                done.countDown();
               });
+            }
+          });
       submitters.add(submitter);
       submitter.start();
     }

@@ -21,22 +21,19 @@ class VirtualThreadLaneTest {
     AtomicBoolean stop = new AtomicBoolean();
     CountDownLatch allBusy = new CountDownLatch(1);
     try {
-      Thread.startVirtualThread(
-          () ->
-              lane.execute(
-                  () -> {
-                    begun.countDown();
-                    awaitQuietly(allBusy);
-                  }));
+      Thread.startVirtualThread(() ->
+          lane.execute(() -> {
+            begun.countDown();
+            awaitQuietly(allBusy);
+          }));
       begun.await();
       for (int i = 0; i <= Runtime.getRuntime().availableProcessors(); i++) {
-        Thread.startVirtualThread(
-            () -> {
-              computing.countDown();
-              while (!stop.get()) {
-                Thread.onSpinWait();
-              }
-            });
+        Thread.startVirtualThread(() -> {
+          computing.countDown();
+          while (!stop.get()) {
+            Thread.onSpinWait();
+          }
+        });
       }
       computing.await();
       allBusy.countDown();

@@ -118,14 +118,13 @@ class DispatcherConcurrencyTest {
     Dispatcher dispatcher =
         new Dispatcher(
             "test",
-            Optional.of(
-                task -> {
-                  switch (turn.incrementAndGet() % 3) {
-                    case 0 -> throw new RejectedExecutionException("full");
-                    case 1 -> task.run();
-                    default -> users.execute(task);
-                  }
-                }),
+            Optional.of(task -> {
+              switch (turn.incrementAndGet() % 3) {
+                case 0 -> throw new RejectedExecutionException("full");
+                case 1 -> task.run();
+                default -> users.execute(task);
+              }
+            }),
             new ManualTime(),
             new ManualTime());
     try {
@@ -145,19 +144,17 @@ class DispatcherConcurrencyTest {
     List<Runnable> submitters = new ArrayList<>();
     for (int submitter = 0; submitter < 3; submitter++) {
       int first = submitter * EACH;
-      submitters.add(
-          () -> {
-            for (int i = 0; i < EACH; i++) {
-              int number = first + i;
-              listener.execute(
-                  () -> {
-                    overlapped.compareAndSet(false, !inside.compareAndSet(false, true));
-                    made.add(number);
-                    inside.set(false);
-                    left.countDown();
-                  });
-            }
+      submitters.add(() -> {
+        for (int i = 0; i < EACH; i++) {
+          int number = first + i;
+          listener.execute(() -> {
+            overlapped.compareAndSet(false, !inside.compareAndSet(false, true));
+            made.add(number);
+            inside.set(false);
+            left.countDown();
           });
+        }
+      });
     }
     return new Race.Round(
         submitters,

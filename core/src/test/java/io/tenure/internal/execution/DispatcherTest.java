@@ -40,11 +40,10 @@ class DispatcherTest {
 
     for (int i = 0; i < 1_000; i++) {
       int number = i;
-      serial.execute(
-          () -> {
-            order.add(number);
-            done.countDown();
-          });
+      serial.execute(() -> {
+        order.add(number);
+        done.countDown();
+      });
     }
 
     assertThat(done.await(30, TimeUnit.SECONDS)).isTrue();
@@ -78,10 +77,9 @@ class DispatcherTest {
     Dispatcher.Serial serial = dispatcher.serial(this, "listener");
     CountDownLatch next = new CountDownLatch(1);
 
-    serial.execute(
-        () -> {
-          throw new IllegalStateException("for this test");
-        });
+    serial.execute(() -> {
+      throw new IllegalStateException("for this test");
+    });
     serial.execute(next::countDown);
 
     assertThat(next.await(30, TimeUnit.SECONDS)).isTrue();
@@ -90,10 +88,9 @@ class DispatcherTest {
 
   @Test
   void anExecutorThatRejectsLosesNoCall() throws InterruptedException {
-    use(
-        task -> {
-          throw new RejectedExecutionException("full");
-        });
+    use(task -> {
+      throw new RejectedExecutionException("full");
+    });
     CountDownLatch called = new CountDownLatch(1);
 
     dispatcher.serial(this, "listener").execute(called::countDown);
@@ -103,10 +100,9 @@ class DispatcherTest {
 
   @Test
   void anExecutorThatRejectsLosesNoneOfManyCallsWithoutAnOwner() throws InterruptedException {
-    use(
-        task -> {
-          throw new RejectedExecutionException("full");
-        });
+    use(task -> {
+      throw new RejectedExecutionException("full");
+    });
     CountDownLatch called = new CountDownLatch(100);
 
     for (int i = 0; i < 100; i++) {
@@ -119,11 +115,10 @@ class DispatcherTest {
   @Test
   void anExecutorThatAcceptsACallAndThenRejectsItRunsItOnce() throws InterruptedException {
     Queue<Runnable> taken = new ConcurrentLinkedQueue<>();
-    use(
-        task -> {
-          taken.add(task);
-          throw new RejectedExecutionException("no thread can be started");
-        });
+    use(task -> {
+      taken.add(task);
+      throw new RejectedExecutionException("no thread can be started");
+    });
     AtomicInteger calls = new AtomicInteger();
     CountDownLatch called = new CountDownLatch(1);
 
@@ -165,11 +160,10 @@ class DispatcherTest {
     Dispatcher.Serial serial = dispatcher.serial(this, "listener");
     List<String> calls = new CopyOnWriteArrayList<>();
 
-    serial.execute(
-        () -> {
-          serial.execute(() -> calls.add("second"));
-          calls.add("first");
-        });
+    serial.execute(() -> {
+      serial.execute(() -> calls.add("second"));
+      calls.add("first");
+    });
     taken.remove().run();
 
     assertThat(calls).containsExactly("first", "second");
@@ -191,14 +185,13 @@ class DispatcherTest {
   void anExecutorThatSubmitsCallsItselfDoesNotRunThemThereEither() throws InterruptedException {
     BlockingQueue<Thread> callers = new LinkedBlockingQueue<>();
     AtomicInteger taken = new AtomicInteger();
-    use(
-        task -> {
-          if (taken.incrementAndGet() == 1) {
-            // For example one that counts its tasks with a callback into the same library.
-            dispatcher.execute("inner", () -> {});
-          }
-          task.run();
-        });
+    use(task -> {
+      if (taken.incrementAndGet() == 1) {
+        // For example one that counts its tasks with a callback into the same library.
+        dispatcher.execute("inner", () -> {});
+      }
+      task.run();
+    });
 
     dispatcher.execute("outer", () -> callers.add(Thread.currentThread()));
 
@@ -212,13 +205,12 @@ class DispatcherTest {
     CountDownLatch release = new CountDownLatch(1);
     List<String> calls = new CopyOnWriteArrayList<>();
     CountDownLatch afterwards = new CountDownLatch(1);
-    serial.execute(
-        () -> {
-          begun.countDown();
-          awaitQuietly(release);
-          calls.add("running");
-          afterwards.countDown();
-        });
+    serial.execute(() -> {
+      begun.countDown();
+      awaitQuietly(release);
+      calls.add("running");
+      afterwards.countDown();
+    });
     assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
     serial.execute(() -> calls.add("waiting"));
 
@@ -248,11 +240,10 @@ class DispatcherTest {
 
     dispatcher
         .serial(this, "listener")
-        .execute(
-            () -> {
-              seen.add(dispatcher.isCallingFor(this));
-              seen.add(dispatcher.isCallingFor(other));
-            });
+        .execute(() -> {
+          seen.add(dispatcher.isCallingFor(this));
+          seen.add(dispatcher.isCallingFor(other));
+        });
 
     assertThat(seen.poll(30, TimeUnit.SECONDS)).isTrue();
     assertThat(seen.poll(30, TimeUnit.SECONDS)).isFalse();
@@ -265,11 +256,10 @@ class DispatcherTest {
     CountDownLatch first = new CountDownLatch(1);
     CountDownLatch next = new CountDownLatch(1);
 
-    serial.execute(
-        () -> {
-          first.countDown();
-          DispatcherTest.<RuntimeException>throwUndeclared(new IOException("as Kotlin does"));
-        });
+    serial.execute(() -> {
+      first.countDown();
+      DispatcherTest.<RuntimeException>throwUndeclared(new IOException("as Kotlin does"));
+    });
     // The second call must run after the first has thrown, or is about to.
     first.await();
     serial.execute(next::countDown);

@@ -90,11 +90,10 @@ class FallbackThreadTest {
     for (int i = 0; i < 100; i++) {
       exhausted = i % 3 == 0;
       int number = i;
-      listener.execute(
-          () -> {
-            made.add(number);
-            done.countDown();
-          });
+      listener.execute(() -> {
+        made.add(number);
+        done.countDown();
+      });
       exhausted = false;
       time.pass(Duration.ofSeconds(1));
     }

@@ -37,11 +37,10 @@ class GrowingPoolTest {
 
   @Test
   void aTaskRunsWhileTheTaskBeforeItHasNotReturned() {
-    pool.execute(
-        () -> {
-          starting.remove().run();
-          ran.add("first");
-        });
+    pool.execute(() -> {
+      starting.remove().run();
+      ran.add("first");
+    });
     pool.execute(() -> ran.add("second"));
 
     starting.remove().run();

@@ -72,13 +72,12 @@ class OutageLogTest {
   void aStoreThatRenewsSessionsAndFailsOtherRequestsDoesNotAnswerAgain() {
     isAnyMissing = true;
     List<String> lines =
-        lines(
-            () -> {
-              for (int i = 0; i < 100; i++) {
-                retry(1);
-                events.emit(new CoordinationEvent.Renewed("s", TTL));
-              }
-            });
+        lines(() -> {
+          for (int i = 0; i < 100; i++) {
+            retry(1);
+            events.emit(new CoordinationEvent.Renewed("s", TTL));
+          }
+        });
     assertThat(lines).hasSize(7).allMatch(line -> line.contains(OUTAGE));
 
     isAnyMissing = false;
@@ -115,17 +114,15 @@ class OutageLogTest {
     List<Instant> missed = List.of(Instant.ofEpochSecond(0), Instant.ofEpochSecond(60));
     Instant due = Instant.ofEpochSecond(120);
     assertThat(lines(() -> events.emit(new CoordinationEvent.RunsMissed("job", missed, due))))
-        .anyMatch(
-            line ->
-                line.endsWith(
-                    "'job': 2 due times since 1970-01-01T00:00:00Z were missed; running for"
-                        + " 1970-01-01T00:02:00Z"));
+        .anyMatch(line ->
+            line.endsWith(
+                "'job': 2 due times since 1970-01-01T00:00:00Z were missed; running for"
+                    + " 1970-01-01T00:02:00Z"));
     assertThat(lines(() -> events.emit(new CoordinationEvent.RunSkipped("job", due, 3))))
-        .anyMatch(
-            line ->
-                line.endsWith(
-                    "'job': the run for 1970-01-01T00:02:00Z was started 3 times without finishing,"
-                        + " and is given up"));
+        .anyMatch(line ->
+            line.endsWith(
+                "'job': the run for 1970-01-01T00:02:00Z was started 3 times without finishing,"
+                    + " and is given up"));
   }
 
   private void failRenewals(int times) {

@@ -44,17 +44,16 @@ public final class Race {
     for (Runnable part : parts) {
       int headStart = random.nextInt(300);
       running.add(
-          threads.submit(
-              () -> {
-                missing.decrementAndGet();
-                while (missing.get() > 0) {
-                  Thread.yield();
-                }
-                for (int i = 0; i < headStart; i++) {
-                  Thread.onSpinWait();
-                }
-                part.run();
-              }));
+          threads.submit(() -> {
+            missing.decrementAndGet();
+            while (missing.get() > 0) {
+              Thread.yield();
+            }
+            for (int i = 0; i < headStart; i++) {
+              Thread.onSpinWait();
+            }
+            part.run();
+          }));
     }
     for (Future<?> part : running) {
       part.get();

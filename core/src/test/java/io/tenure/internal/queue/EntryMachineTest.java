@@ -123,14 +123,13 @@ class EntryMachineTest {
   private static Stream<List<Input>> sequences() {
     int kinds = Input.values().length;
     return IntStream.range(0, (int) Math.pow(kinds, LENGTH))
-        .mapToObj(
-            number -> {
-              List<Input> inputs = new ArrayList<>();
-              for (int rest = number; inputs.size() < LENGTH; rest /= kinds) {
-                inputs.add(Input.values()[rest % kinds]);
-              }
-              return inputs;
-            });
+        .mapToObj(number -> {
+          List<Input> inputs = new ArrayList<>();
+          for (int rest = number; inputs.size() < LENGTH; rest /= kinds) {
+            inputs.add(Input.values()[rest % kinds]);
+          }
+          return inputs;
+        });
   }
 
   private static void require(boolean right, String otherwise, List<Input> inputs) {
@@ -142,59 +141,54 @@ class EntryMachineTest {
   @Test
   void aGrantARefusalAndTheEndAreReportedOnceAtMostAndNothingAfterTheEnd() {
     sequences()
-        .forEach(
-            inputs -> {
-              History history = run(inputs);
-              int end = history.outputs().indexOf(Output.FORGET);
-              require(history.count(Output.ALLOW) <= 1, "two grants", inputs);
-              require(history.count(Output.REFUSE) <= 1, "two refusals", inputs);
-              require(end < 0 || end == history.outputs().size() - 1, "more than the end", inputs);
-              require(end >= 0 == (history.state() == State.REMOVED), "no report", inputs);
-            });
+        .forEach(inputs -> {
+          History history = run(inputs);
+          int end = history.outputs().indexOf(Output.FORGET);
+          require(history.count(Output.ALLOW) <= 1, "two grants", inputs);
+          require(history.count(Output.REFUSE) <= 1, "two refusals", inputs);
+          require(end < 0 || end == history.outputs().size() - 1, "more than the end", inputs);
+          require(end >= 0 == (history.state() == State.REMOVED), "no report", inputs);
+        });
   }
 
   /** Each loss makes a waiter enqueue again: two would create two entries. */
   @Test
   void anEntryThatWaitsIsLostOnceAtMostAndNeverAfterAGrantOrARefusal() {
     sequences()
-        .forEach(
-            inputs -> {
-              History history = run(inputs);
-              long losses = history.count(Output.LOSE);
-              int loss = history.outputs().indexOf(Output.LOSE);
-              int grant = history.outputs().indexOf(Output.ALLOW);
-              require(grant >= 0 || losses <= 1, "two losses", inputs);
-              require(grant < 0 || loss < 0 || grant < loss, "a grant that comes late", inputs);
-              require(losses == 0 || history.count(Output.REFUSE) == 0, "lost, refused", inputs);
-            });
+        .forEach(inputs -> {
+          History history = run(inputs);
+          long losses = history.count(Output.LOSE);
+          int loss = history.outputs().indexOf(Output.LOSE);
+          int grant = history.outputs().indexOf(Output.ALLOW);
+          require(grant >= 0 || losses <= 1, "two losses", inputs);
+          require(grant < 0 || loss < 0 || grant < loss, "a grant that comes late", inputs);
+          require(losses == 0 || history.count(Output.REFUSE) == 0, "lost, refused", inputs);
+        });
   }
 
   @Test
   void anEntryThatIsNotWantedIsNeitherGrantedNorRefusedNorLost() {
     sequences()
         .filter(inputs -> inputs.contains(Input.UNWANTED))
-        .forEach(
-            inputs -> {
-              List<Input> before = inputs.subList(0, inputs.indexOf(Input.UNWANTED) + 1);
-              List<Output> after = new ArrayList<>(run(inputs).outputs());
-              after.subList(0, run(before).outputs().size()).clear();
-              after.retainAll(List.of(Output.ALLOW, Output.REFUSE, Output.LOSE));
-              require(after.isEmpty(), "a report", inputs);
-            });
+        .forEach(inputs -> {
+          List<Input> before = inputs.subList(0, inputs.indexOf(Input.UNWANTED) + 1);
+          List<Output> after = new ArrayList<>(run(inputs).outputs());
+          after.subList(0, run(before).outputs().size()).clear();
+          after.retainAll(List.of(Output.ALLOW, Output.REFUSE, Output.LOSE));
+          require(after.isEmpty(), "a report", inputs);
+        });
   }
 
   @Test
   void anEntryThatMayExistIsRemovedBeforeItsEndUnlessItsSessionIsOver() {
     sequences()
         .filter(inputs -> !inputs.contains(Input.SESSION_OVER))
-        .forEach(
-            inputs -> {
-              History history = run(inputs);
-              boolean over = history.state() == State.REMOVING || history.state() == State.REMOVED;
-              boolean created = !history.outputs().contains(Output.FORGET) || !isAbsent(inputs);
-              require(
-                  history.count(Output.REMOVE) == (over && created ? 1 : 0), "removals", inputs);
-            });
+        .forEach(inputs -> {
+          History history = run(inputs);
+          boolean over = history.state() == State.REMOVING || history.state() == State.REMOVED;
+          boolean created = !history.outputs().contains(Output.FORGET) || !isAbsent(inputs);
+          require(history.count(Output.REMOVE) == (over && created ? 1 : 0), "removals", inputs);
+        });
   }
 
   /** Whether the request that creates the entry failed definitely. */
@@ -209,14 +203,12 @@ class EntryMachineTest {
   @Test
   void everyUnwantedEntryEndsOnceTheStoreAnswers() {
     sequences()
-        .forEach(
-            inputs -> {
-              require(
-                  run(then(inputs, Input.SESSION_OVER)).state() == State.REMOVED, "no end", inputs);
-              for (Input answer : ANSWERS) {
-                List<Input> left = then(inputs, Input.UNWANTED, answer, Input.REMOVED);
-                require(run(left).state() == State.REMOVED, "no end", left);
-              }
-            });
+        .forEach(inputs -> {
+          require(run(then(inputs, Input.SESSION_OVER)).state() == State.REMOVED, "no end", inputs);
+          for (Input answer : ANSWERS) {
+            List<Input> left = then(inputs, Input.UNWANTED, answer, Input.REMOVED);
+            require(run(left).state() == State.REMOVED, "no end", left);
+          }
+        });
   }
 }

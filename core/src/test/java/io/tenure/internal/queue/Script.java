@@ -95,15 +95,14 @@ public final class Script {
   /** Rethrows the task's exception, which the lane would only log. */
   public void inLane(Runnable task) {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    context.lane.execute(
-        () -> {
-          try {
-            task.run();
-            done.complete(null);
-          } catch (RuntimeException | Error e) {
-            done.completeExceptionally(e);
-          }
-        });
+    context.lane.execute(() -> {
+      try {
+        task.run();
+        done.complete(null);
+      } catch (RuntimeException | Error e) {
+        done.completeExceptionally(e);
+      }
+    });
     assertThat(done).isCompleted();
   }
 

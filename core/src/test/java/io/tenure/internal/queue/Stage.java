@@ -144,12 +144,11 @@ public final class Stage implements Scheduler {
 
   /** Closes all resources, and the session. */
   public void closeClient() {
-    context.lane.execute(
-        () -> {
-          context.resources.beginShutdown();
-          context.resources.close();
-          context.sessions.close().thenAccept(closed::complete);
-        });
+    context.lane.execute(() -> {
+      context.resources.beginShutdown();
+      context.resources.close();
+      context.sessions.close().thenAccept(closed::complete);
+    });
   }
 
   /** The number of timers. */

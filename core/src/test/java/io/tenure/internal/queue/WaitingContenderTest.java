@@ -122,18 +122,16 @@ class WaitingContenderTest extends ContenderFixture {
 
   @Test
   void aWatchThatCannotBeBegunIsOneThatBroke() {
-    assertBroken(
-        () -> {
-          throw new IllegalStateException("for this test");
-        });
+    assertBroken(() -> {
+      throw new IllegalStateException("for this test");
+    });
   }
 
   @Test
   void aWatchFailsIfNoThreadCanBeStarted() {
-    assertBroken(
-        () -> {
-          throw new OutOfMemoryError("for this test");
-        });
+    assertBroken(() -> {
+      throw new OutOfMemoryError("for this test");
+    });
   }
 
   private void assertBroken(Runnable beginning) {
@@ -142,12 +140,11 @@ class WaitingContenderTest extends ContenderFixture {
 
     assertThat(script.events(CoordinationEvent.Retrying.class))
         .singleElement()
-        .satisfies(
-            retry ->
-                assertThat(retry.cause())
-                    .hasMessage(
-                        "the watch of n/lock/a/w." + store.ids.get(0) + "@1 could not be started")
-                    .hasRootCauseMessage("for this test"));
+        .satisfies(retry ->
+            assertThat(retry.cause())
+                .hasMessage(
+                    "the watch of n/lock/a/w." + store.ids.get(0) + "@1 could not be started")
+                .hasRootCauseMessage("for this test"));
     store.watchesFail = () -> {};
     script.time.pass(Script.PAUSE);
     store.read(8, 91, 1);

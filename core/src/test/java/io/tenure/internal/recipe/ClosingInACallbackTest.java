@@ -15,10 +15,9 @@ class ClosingInACallbackTest {
 
   @Test
   void aFactoryThatThrowsDoesNotKeepTheClientOpen() throws InterruptedException {
-    assertClosedInACallback(
-        task -> {
-          throw new IllegalStateException("no more threads");
-        });
+    assertClosedInACallback(task -> {
+      throw new IllegalStateException("no more threads");
+    });
   }
 
   @Test

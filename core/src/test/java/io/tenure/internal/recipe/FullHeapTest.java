@@ -116,14 +116,12 @@ class FullHeapTest {
   @Test
   @Tag("lane-fails")
   void otherErrorsFailedStartsOfThreadsAndUsersCodeChangeNothing() {
-    script.context.lane.execute(
-        () -> {
-          throw new StackOverflowError();
-        });
-    script.context.lane.execute(
-        () -> {
-          throw new OutOfMemoryError("unable to create native thread: possibly out of memory");
-        });
+    script.context.lane.execute(() -> {
+      throw new StackOverflowError();
+    });
+    script.context.lane.execute(() -> {
+      throw new OutOfMemoryError("unable to create native thread: possibly out of memory");
+    });
     latch.awaitAsync().thenRun(FullHeapTest::runOutOfMemory);
     script.context.dispatcher.execute("a callback", FullHeapTest::runOutOfMemory);
     script.callUsers();

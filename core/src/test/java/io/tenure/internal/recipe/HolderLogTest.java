@@ -53,20 +53,19 @@ class HolderLogTest {
   private void show(long... numbers) {
     List<Entry> entries =
         LongStream.of(numbers)
-            .mapToObj(
-                number -> {
-                  Entry entry = store.entry(number);
-                  byte[] payload =
-                      new Identity("billing-" + number, "host-" + number, 1, Map.of()).encode();
-                  return new Entry(
-                      entry.queue(),
-                      entry.id(),
-                      entry.kind(),
-                      number,
-                      number,
-                      "",
-                      Optional.of(payload));
-                })
+            .mapToObj(number -> {
+              Entry entry = store.entry(number);
+              byte[] payload =
+                  new Identity("billing-" + number, "host-" + number, 1, Map.of()).encode();
+              return new Entry(
+                  entry.queue(),
+                  entry.id(),
+                  entry.kind(),
+                  number,
+                  number,
+                  "",
+                  Optional.of(payload));
+            })
             .toList();
     store.take("read").complete(new QueueView(entries, 9));
   }

@@ -28,14 +28,13 @@ class RetryGateTest {
     List<RetryGate.Request<?>> requests = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       String name = "r" + sent++;
-      script.inLane(
-          () ->
-              requests.add(
-                  gate.send(
-                      () -> name,
-                      () -> script.context.store.read(ScriptedStore.QUEUE, Detail.NAMES),
-                      view -> results.add(name),
-                      e -> results.add(name + " " + e.outcome()))));
+      script.inLane(() ->
+          requests.add(
+              gate.send(
+                  () -> name,
+                  () -> script.context.store.read(ScriptedStore.QUEUE, Detail.NAMES),
+                  view -> results.add(name),
+                  e -> results.add(name + " " + e.outcome()))));
     }
     return requests;
   }
@@ -256,14 +255,13 @@ class RetryGateTest {
   @Test
   void aRequestThatReplacesABrokenWatchWaitsLikeOneThatFailed() {
     StoreException cause = new StoreException(Outcome.NOT_DONE, "for this test");
-    script.inLane(
-        () ->
-            gate.sendAfter(
-                cause,
-                () -> "watch",
-                () -> script.context.store.read(ScriptedStore.QUEUE, Detail.NAMES),
-                view -> results.add("read"),
-                e -> results.add("failed")));
+    script.inLane(() ->
+        gate.sendAfter(
+            cause,
+            () -> "watch",
+            () -> script.context.store.read(ScriptedStore.QUEUE, Detail.NAMES),
+            view -> results.add("read"),
+            e -> results.add("failed")));
 
     assertThat(store.asked()).isEmpty();
     script.time.pass(Script.PAUSE);

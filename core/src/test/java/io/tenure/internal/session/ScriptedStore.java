@@ -367,11 +367,10 @@ public final class ScriptedStore implements StoreConnection {
     public CompletionStage<Boolean> remove(Entry own) {
       return ScriptedStore.this
           .<Boolean>ask("remove " + own.order())
-          .thenApply(
-              found -> {
-                free.add(new EntryId(own.queue(), own.id()));
-                return found;
-              });
+          .thenApply(found -> {
+            free.add(new EntryId(own.queue(), own.id()));
+            return found;
+          });
     }
 
     @Override

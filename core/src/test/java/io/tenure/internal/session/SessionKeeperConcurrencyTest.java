@@ -67,11 +67,10 @@ class SessionKeeperConcurrencyTest {
 
     @Operation(runOnce = true)
     public void close() {
-      inLane(
-          () -> {
-            closed = true;
-            stage.context.sessions.close().thenRun(() -> ended = true);
-          });
+      inLane(() -> {
+        closed = true;
+        stage.context.sessions.close().thenRun(() -> ended = true);
+      });
     }
 
     @Validate

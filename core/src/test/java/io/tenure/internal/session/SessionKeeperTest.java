@@ -190,10 +190,8 @@ class SessionKeeperTest {
     assertThat(store.closed).containsExactly("session-1");
     assertThat(script.events(CoordinationEvent.Retrying.class))
         .singleElement()
-        .satisfies(
-            retrying ->
-                assertThat(retrying.cause())
-                    .hasMessage("the session was opened after its deadline"));
+        .satisfies(retrying ->
+            assertThat(retrying.cause()).hasMessage("the session was opened after its deadline"));
     script.time.pass(Script.PAUSE);
     assertThat(store.asked()).containsExactly("open");
   }
@@ -222,9 +220,8 @@ class SessionKeeperTest {
         .isEqualTo(LeaseDeadline.usableNanos(store.ttl.toNanos(), Script.MARGIN.toNanos()));
     script.time.pass(Duration.ofSeconds(1));
     store.take("beat").complete(store.ttl);
-    script.inLane(
-        () ->
-            script.context.calls.call(() -> new CompletableFuture<>(), done -> {}, timeouts::add));
+    script.inLane(() ->
+        script.context.calls.call(() -> new CompletableFuture<>(), done -> {}, timeouts::add));
     script.time.pass(Duration.ofSeconds(2));
     assertThat(timeouts)
         .singleElement()
@@ -253,14 +250,13 @@ class SessionKeeperTest {
     assertThat(want.got).isEmpty();
     assertThat(want.refusals)
         .singleElement()
-        .satisfies(
-            e -> {
-              assertThat(e.outcome()).isEqualTo(Outcome.REFUSED);
-              assertThat(e)
-                  .hasMessage(
-                      "the store guarantees a session with a TTL of 20 s for 1000 ms, but the"
-                          + " safety margin is 1000 ms");
-            });
+        .satisfies(e -> {
+          assertThat(e.outcome()).isEqualTo(Outcome.REFUSED);
+          assertThat(e)
+              .hasMessage(
+                  "the store guarantees a session with a TTL of 20 s for 1000 ms, but the"
+                      + " safety margin is 1000 ms");
+        });
     assertThat(store.closed).containsExactly("session-1");
   }
 

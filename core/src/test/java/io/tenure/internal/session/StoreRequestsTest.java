@@ -29,27 +29,25 @@ class StoreRequestsTest {
   private StoreException failure;
 
   private void call(Supplier<CompletionStage<String>> request) {
-    lane.execute(
-        () ->
-            calls.call(
-                request,
-                value -> received.add("done " + value),
-                e -> {
-                  failure = e;
-                  received.add("failed " + e.outcome());
-                },
-                value -> received.add("late " + value)));
+    lane.execute(() ->
+        calls.call(
+            request,
+            value -> received.add("done " + value),
+            e -> {
+              failure = e;
+              received.add("failed " + e.outcome());
+            },
+            value -> received.add("late " + value)));
   }
 
   @Test
   void anAnswerEndsItInTheLaneAndCancelsItsTimeout() {
     call(() -> answer);
 
-    lane.execute(
-        () -> {
-          answer.complete("it");
-          received.add("answered");
-        });
+    lane.execute(() -> {
+      answer.complete("it");
+      received.add("answered");
+    });
 
     assertThat(received).containsExactly("answered", "done it");
     assertThat(time.timers()).isZero();
@@ -123,14 +121,12 @@ class StoreRequestsTest {
 
   @Test
   void aBackendThatThrowsFailsTheRequestInTheLane() {
-    lane.execute(
-        () -> {
-          call(
-              () -> {
-                throw new StoreException(Outcome.REFUSED, "for this test");
-              });
-          received.add("asked");
-        });
+    lane.execute(() -> {
+      call(() -> {
+        throw new StoreException(Outcome.REFUSED, "for this test");
+      });
+      received.add("asked");
+    });
 
     assertThat(received).containsExactly("asked", "failed REFUSED");
     assertThat(time.timers()).isZero();

@@ -57,12 +57,11 @@ class MisplacedSecretsTest {
   @MethodSource("secrets")
   void aSecretIsNeitherInTheMessageNorInACause(String secret) {
     assertThat(failures(secret))
-        .allSatisfy(
-            failure ->
-                assertThat(failure)
-                    .hasNoCause()
-                    .hasMessageContaining("is not shown")
-                    .hasMessageNotContaining(Path.of(secret).toString()));
+        .allSatisfy(failure ->
+            assertThat(failure)
+                .hasNoCause()
+                .hasMessageContaining("is not shown")
+                .hasMessageNotContaining(Path.of(secret).toString()));
   }
 
   @ParameterizedTest

@@ -39,7 +39,8 @@ public final class IdleLimit implements AutoCloseable {
         CASE WHEN is_linux AND current_setting('client_connection_check_interval', true) = '0'
           THEN set_config('client_connection_check_interval', '1s', true) END
       FROM (SELECT ?::bigint AS millis, ?::bigint AS probe_seconds,
-        version() LIKE '%linux%' AS is_linux) AS given""";
+        version() LIKE '%linux%' AS is_linux) AS given\
+      """;
 
   private final Connection tx;
   private final Dialect dialect;

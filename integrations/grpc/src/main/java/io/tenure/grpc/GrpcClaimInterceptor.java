@@ -96,11 +96,10 @@ public final class GrpcClaimInterceptor implements ServerInterceptor {
     ServerCall.Listener<Q> listener = new ServerCall.Listener<>() {};
     boolean started = false;
     try {
-      request.onOvertaken(
-          () -> {
-            abortable.abort();
-            context.cancel(AbortableCall.OVERTAKEN.asException());
-          });
+      request.onOvertaken(() -> {
+        abortable.abort();
+        context.cancel(AbortableCall.OVERTAKEN.asException());
+      });
       if (request.enter() && !abortable.isAborted()) {
         listener =
             new ServiceListener<>(

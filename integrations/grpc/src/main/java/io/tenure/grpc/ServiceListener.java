@@ -37,12 +37,11 @@ final class ServiceListener<Q> extends SimpleForwardingServerCallListener<Q> {
 
   @Override
   public void onHalfClose() {
-    whileAdmitted(
-        () -> {
-          if (call.receive()) {
-            super.onHalfClose();
-          }
-        });
+    whileAdmitted(() -> {
+      if (call.receive()) {
+        super.onHalfClose();
+      }
+    });
   }
 
   @Override

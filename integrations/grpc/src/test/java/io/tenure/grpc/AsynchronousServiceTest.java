@@ -57,12 +57,11 @@ class AsynchronousServiceTest {
   private void debit(String request, StreamObserver<String> answer) {
     if (request.equals("slow")) {
       Context.current().addListener(context -> cancelled.countDown(), Runnable::run);
-      written.thenAccept(
-          result -> {
-            executed.add(request);
-            answer.onNext(result);
-            answer.onCompleted();
-          });
+      written.thenAccept(result -> {
+        executed.add(request);
+        answer.onNext(result);
+        answer.onCompleted();
+      });
       began.countDown();
       return;
     }

@@ -100,13 +100,11 @@ class GrpcClaimInterceptorTest {
     assertThat(call("R2", claim("b", 2))).isEqualTo("done");
     assertThatExceptionOfType(StatusRuntimeException.class)
         .isThrownBy(() -> call("R1", claim("a", 1)))
-        .satisfies(
-            refusal -> {
-              assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
-              assertThat(refusal.getStatus().getDescription()).startsWith("token 2 is stale");
-              assertThat(refusal.getTrailers().get(GrpcClaimInterceptor.EXPECTED_TOKEN))
-                  .isEqualTo("4");
-            });
+        .satisfies(refusal -> {
+          assertThat(refusal.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
+          assertThat(refusal.getStatus().getDescription()).startsWith("token 2 is stale");
+          assertThat(refusal.getTrailers().get(GrpcClaimInterceptor.EXPECTED_TOKEN)).isEqualTo("4");
+        });
     assertThat(executed).containsExactly("R2 by b");
   }
 

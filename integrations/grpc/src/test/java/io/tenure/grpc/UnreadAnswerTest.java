@@ -82,15 +82,14 @@ class UnreadAnswerTest {
   /** Writes whenever there is room. */
   private void follow(String request, StreamObserver<String> answer) {
     ServerCallStreamObserver<String> observer = (ServerCallStreamObserver<String>) answer;
-    observer.setOnReadyHandler(
-        () -> {
-          while (observer.isReady()) {
-            executed.add(request);
-            observer.onNext(MEGABYTE);
-            written.incrementAndGet();
-          }
-          full.countDown();
-        });
+    observer.setOnReadyHandler(() -> {
+      while (observer.isReady()) {
+        executed.add(request);
+        observer.onNext(MEGABYTE);
+        written.incrementAndGet();
+      }
+      full.countDown();
+    });
   }
 
   private ClaimedService.Unread leaveUnread(MethodDescriptor<String, String> method, String request)

@@ -114,10 +114,11 @@ final class SliceTemplate {
 
   private String json(FencingToken token, Slice found, String type, String endpoint) {
     return """
-        {"apiVersion":"discovery.k8s.io/v1","kind":"EndpointSlice","metadata":{"name":"%s",%s\
-        "labels":{"kubernetes.io/service-name":"%s","endpointslice.kubernetes.io/managed-by":"tenure"},\
-        "annotations":{"%s":"%s"}},"addressType":"%s",\
-        "ports":[{"name":"","port":%s,"protocol":"TCP"}],"endpoints":[%s]}"""
+    {"apiVersion":"discovery.k8s.io/v1","kind":"EndpointSlice","metadata":{"name":"%s",%s\
+    "labels":{"kubernetes.io/service-name":"%s","endpointslice.kubernetes.io/managed-by":"tenure"},\
+    "annotations":{"%s":"%s"}},"addressType":"%s",\
+    "ports":[{"name":"","port":%s,"protocol":"TCP"}],"endpoints":[%s]}\
+    """
         .formatted(
             service,
             found.exists() ? "\"resourceVersion\":\"" + found.version() + "\"," : "",

@@ -57,14 +57,13 @@ final class AppliedGuideTest {
               new SliceTemplate("reports-leader", "10.0.0.1", 8080), api, Duration.ofSeconds(1)));
 
       eventually(() -> assertThat(send("GET", SLICE, "json", "")).contains("10.0.0.1"));
-      eventually(
-          () -> {
-            assertThat(listLeases(account).statusCode()).isEqualTo(200);
-            assertThat(send("GET", "/metrics", "json", ""))
-                .contains(
-                    "apiserver_flowcontrol_dispatched_requests_total"
-                        + "{flow_schema=\"tenure\",priority_level=\"tenure\"}");
-          });
+      eventually(() -> {
+        assertThat(listLeases(account).statusCode()).isEqualTo(200);
+        assertThat(send("GET", "/metrics", "json", ""))
+            .contains(
+                "apiserver_flowcontrol_dispatched_requests_total"
+                    + "{flow_schema=\"tenure\",priority_level=\"tenure\"}");
+      });
     }
   }
 

@@ -125,20 +125,18 @@ final class LeaderEndpointTest {
     CountDownLatch sent = new CountDownLatch(1);
     CountDownLatch arrives = new CountDownLatch(1);
     publish(SECOND, 1);
-    server.beforeNextWrite(
-        () -> {
-          sent.countDown();
-          awaitUninterruptibly(arrives);
-        });
+    server.beforeNextWrite(() -> {
+      sent.countDown();
+      awaitUninterruptibly(arrives);
+    });
     Thread last = new Thread(() -> runUntilInterrupted(endpoint(FIRST), 2));
     last.start();
     sent.await();
     if (when.equals("before the withdrawal")) {
-      server.beforeNextWrite(
-          () -> {
-            arrives.countDown();
-            eventually(() -> assertThat(addresses()).isEqualTo("\"" + FIRST + "\""));
-          });
+      server.beforeNextWrite(() -> {
+        arrives.countDown();
+        eventually(() -> assertThat(addresses()).isEqualTo("\"" + FIRST + "\""));
+      });
     }
 
     last.interrupt();
@@ -249,13 +247,12 @@ final class LeaderEndpointTest {
       SingletonTask.start(client.leaderLatch("reports"), endpoint(FIRST));
 
       eventually(() -> assertThat(addresses()).isEqualTo("\"" + FIRST + "\""));
-      eventually(
-          () ->
-              assertThat(events)
-                  .filteredOn(CoordinationEvent.TaskFailed.class::isInstance)
-                  .singleElement()
-                  .asString()
-                  .contains("was answered with 503: the server is not ready"));
+      eventually(() ->
+          assertThat(events)
+              .filteredOn(CoordinationEvent.TaskFailed.class::isInstance)
+              .singleElement()
+              .asString()
+              .contains("was answered with 503: the server is not ready"));
     }
   }
 

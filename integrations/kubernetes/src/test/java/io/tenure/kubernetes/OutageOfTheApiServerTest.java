@@ -34,13 +34,10 @@ final class OutageOfTheApiServerTest {
           client.leaderLatch("reports"),
           server.endpoint("reports-leader", "10.0.0.1", Duration.ofHours(1)));
 
-      eventually(
-          () -> {
-            assertThat(server.slice("reports-leader")).isPresent();
-            assertThat(events)
-                .filteredOn(CoordinationEvent.TaskFailed.class::isInstance)
-                .hasSize(3);
-          });
+      eventually(() -> {
+        assertThat(server.slice("reports-leader")).isPresent();
+        assertThat(events).filteredOn(CoordinationEvent.TaskFailed.class::isInstance).hasSize(3);
+      });
       assertThat(events).filteredOn(CoordinationEvent.Acquired.class::isInstance).hasSize(1);
     }
   }

@@ -26,13 +26,12 @@ final class ObservedLock implements DistributedLock {
   private <X extends Exception> Optional<Lease> observe(Request<X> request) throws X {
     Observation acquisition = observations.acquisition(lock.name());
     Optional<Lease> lease =
-        acquisition.observeChecked(
-            () -> {
-              TenureObservations.outcome(acquisition, "failed");
-              Optional<Lease> answer = request.send();
-              TenureObservations.answered(acquisition, answer.isPresent());
-              return answer;
-            });
+        acquisition.observeChecked(() -> {
+          TenureObservations.outcome(acquisition, "failed");
+          Optional<Lease> answer = request.send();
+          TenureObservations.answered(acquisition, answer.isPresent());
+          return answer;
+        });
     lease.ifPresent(it -> observations.held(it, acquisition));
     return lease;
   }
@@ -44,18 +43,17 @@ final class ObservedLock implements DistributedLock {
   private <T> CompletableFuture<T> observe(
       CompletableFuture<T> result, Function<T, Optional<Lease>> leaseOf) {
     Observation acquisition = observations.acquisition(lock.name()).start();
-    result.whenComplete(
-        (value, error) -> {
-          if (error == null) {
-            Optional<Lease> lease = leaseOf.apply(value);
-            TenureObservations.answered(acquisition, lease.isPresent());
-            lease.ifPresent(it -> observations.held(it, acquisition));
-          } else {
-            TenureObservations.outcome(acquisition, "failed");
-            acquisition.error(error);
-          }
-          acquisition.stop();
-        });
+    result.whenComplete((value, error) -> {
+      if (error == null) {
+        Optional<Lease> lease = leaseOf.apply(value);
+        TenureObservations.answered(acquisition, lease.isPresent());
+        lease.ifPresent(it -> observations.held(it, acquisition));
+      } else {
+        TenureObservations.outcome(acquisition, "failed");
+        acquisition.error(error);
+      }
+      acquisition.stop();
+    });
     return result;
   }
 

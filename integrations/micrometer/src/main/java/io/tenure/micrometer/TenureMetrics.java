@@ -102,20 +102,18 @@ public final class TenureMetrics {
     TenureMetrics metrics = new TenureMetrics(registry, common);
     gauges.show(client);
     Subscription counting =
-        client.onEvent(
-            event -> {
-              metrics.count(event);
-              gauges.update(client, event);
-              if (ClientGauges.mayEndAnElection(event)) {
-                metrics.runs.removeClosed(client);
-              }
-            });
+        client.onEvent(event -> {
+          metrics.count(event);
+          gauges.update(client, event);
+          if (ClientGauges.mayEndAnElection(event)) {
+            metrics.runs.removeClosed(client);
+          }
+        });
     Subscription countingJobs =
-        client.onJobEvent(
-            event -> {
-              metrics.count(event);
-              gauges.update(client, event);
-            });
+        client.onJobEvent(event -> {
+          metrics.count(event);
+          gauges.update(client, event);
+        });
     Subscription keptOut =
         client instanceof InternalClient own
             ? own.onKeptOut(job -> gauges.addKeptOut(client, job))

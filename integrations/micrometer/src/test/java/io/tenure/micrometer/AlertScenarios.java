@@ -54,11 +54,8 @@ final class AlertScenarios {
 
   private record Replica(CoordinationClient client, PrometheusMeterRegistry registry) {
     void awaitGauge(String name) {
-      eventually(
-          () ->
-              assertThat(registry.find(name).gauges())
-                  .map(Gauge::value)
-                  .anyMatch(Double::isFinite));
+      eventually(() ->
+          assertThat(registry.find(name).gauges()).map(Gauge::value).anyMatch(Double::isFinite));
     }
   }
 
@@ -159,11 +156,9 @@ final class AlertScenarios {
       throws IOException, InterruptedException {
     Map<String, String> values = new TreeMap<>();
     before.forEach((name, value) -> values.put(name, (value + " ").repeat(10) + "stale"));
-    after.forEach(
-        (name, value) ->
-            values.put(
-                name,
-                (before.getOrDefault(name, "_") + " ").repeat(10) + (value + " ").repeat(71)));
+    after.forEach((name, value) ->
+        values.put(
+            name, (before.getOrDefault(name, "_") + " ").repeat(10) + (value + " ").repeat(71)));
     List<String> series = new ArrayList<>();
     values.forEach((name, all) -> series.add("{series: '%s', values: %s}".formatted(name, all)));
     String test =

@@ -105,10 +105,8 @@ class JobMetricsTest {
   @Test
   void aJobHasItsGaugeBeforeItsCheckHasAnsweredButAnUnfitLatchHasNone() {
     leader.leaderLatch("latch").fitness(() -> 0).start();
-    eventually(
-        () ->
-            assertThat(first.get("tenure.problems").tag("event", "Unfit").counter().count())
-                .isOne());
+    eventually(() ->
+        assertThat(first.get("tenure.problems").tag("event", "Unfit").counter().count()).isOne());
     leader.jobs().runOnlyWhile(new CompletableFuture<Boolean>()::get);
 
     leader.jobs().named("mail").schedule(Schedule.every(Duration.ofDays(1)), (lease, due) -> {});
@@ -145,10 +143,9 @@ class JobMetricsTest {
             (lease, key, due) -> answer.join());
 
     try {
-      eventually(
-          () ->
-              assertThat(first.get("tenure.problems").tag("event", "KeyStuck").counter().count())
-                  .isOne());
+      eventually(() ->
+          assertThat(first.get("tenure.problems").tag("event", "KeyStuck").counter().count())
+              .isOne());
     } finally {
       answer.complete(null);
     }

@@ -68,10 +68,8 @@ class MetricsGuideTest {
     Map<String, String> listed = new TreeMap<>();
     ROW.matcher(Files.readString(GUIDES.resolve("metrics.md")))
         .results()
-        .forEach(
-            row ->
-                listed.put(
-                    row.group(1), row.group(2) + " " + row.group(3).replace("`", "").strip()));
+        .forEach(row ->
+            listed.put(row.group(1), row.group(2) + " " + row.group(3).replace("`", "").strip()));
 
     Map<String, String> present = new TreeMap<>();
     measured()
@@ -101,19 +99,15 @@ class MetricsGuideTest {
           .as(query)
           .isNotEmpty()
           .isSubsetOf(series)
-          .allSatisfy(
-              name ->
-                  assertThat(labels(query))
-                      .as(query)
-                      .allMatch(
-                          label ->
-                              ADDED.contains(label)
-                                  || scraped
-                                      .lines()
-                                      .anyMatch(
-                                          line ->
-                                              line.startsWith(name)
-                                                  && line.contains(label + "=\""))));
+          .allSatisfy(name ->
+              assertThat(labels(query))
+                  .as(query)
+                  .allMatch(label ->
+                      ADDED.contains(label)
+                          || scraped
+                              .lines()
+                              .anyMatch(
+                                  line -> line.startsWith(name) && line.contains(label + "=\""))));
     }
   }
 

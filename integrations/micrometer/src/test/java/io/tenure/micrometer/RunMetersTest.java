@@ -63,11 +63,10 @@ class RunMetersTest {
 
     job.close();
 
-    eventually(
-        () -> {
-          clock.add(HOUR);
-          assertThat(registry.getMeters()).noneMatch(it -> it.getId().toString().contains(JOB));
-        });
+    eventually(() -> {
+      clock.add(HOUR);
+      assertThat(registry.getMeters()).noneMatch(it -> it.getId().toString().contains(JOB));
+    });
   }
 
   @Test
@@ -114,13 +113,12 @@ class RunMetersTest {
 
   private void passAnHourWithEachOfThreeRenewals() {
     AtomicInteger renewals = new AtomicInteger();
-    client.onEvent(
-        event -> {
-          if (event instanceof CoordinationEvent.Renewed) {
-            clock.add(HOUR);
-            renewals.incrementAndGet();
-          }
-        });
+    client.onEvent(event -> {
+      if (event instanceof CoordinationEvent.Renewed) {
+        clock.add(HOUR);
+        renewals.incrementAndGet();
+      }
+    });
     eventually(() -> assertThat(renewals).hasValueGreaterThanOrEqualTo(3));
   }
 

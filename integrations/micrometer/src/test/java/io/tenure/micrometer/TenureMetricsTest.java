@@ -119,13 +119,10 @@ class TenureMetricsTest {
       other.leaderLatch("shard " + i).start();
     }
 
-    eventually(
-        () ->
-            assertThat(
-                    registry.find("tenure.leading").gauges().stream()
-                        .mapToDouble(Gauge::value)
-                        .sum())
-                .isEqualTo(2_000));
+    eventually(() ->
+        assertThat(
+                registry.find("tenure.leading").gauges().stream().mapToDouble(Gauge::value).sum())
+            .isEqualTo(2_000));
   }
 
   @Test

@@ -66,13 +66,12 @@ class TenureObservationsTest {
   void aLocksSpansBelongToTheCallersTrace() throws InterruptedException {
     String[] token = new String[1];
     Observation.createNotStarted("request", registry)
-        .observeChecked(
-            () -> {
-              try (Lease lease = observed.lock("a").acquire()) {
-                token[0] = lease.token().toString();
-              }
-              spans(2);
-            });
+        .observeChecked(() -> {
+          try (Lease lease = observed.lock("a").acquire()) {
+            token[0] = lease.token().toString();
+          }
+          spans(2);
+        });
 
     List<SpanData> spans = spans(3);
     SpanData request = spans.get(2);

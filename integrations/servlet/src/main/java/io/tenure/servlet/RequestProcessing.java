@@ -69,11 +69,10 @@ final class RequestProcessing implements AsyncListener {
    * interrupted if a request with a newer fencing token arrives.
    */
   void run(Task task) throws IOException {
-    read(
-        () -> {
-          task.run();
-          return 0;
-        });
+    read(() -> {
+      task.run();
+      return 0;
+    });
   }
 
   /**

@@ -62,19 +62,17 @@ class AsynchronousHandlerTest {
         case "timeout", "forgotten" -> {
           AsyncContext context = request.startAsync();
           context.setTimeout(body.equals("timeout") ? TIMEOUT_MILLIS : 0);
-          written.thenAccept(
-              result -> {
-                executed.add(result);
-                context.complete();
-              });
+          written.thenAccept(result -> {
+            executed.add(result);
+            context.complete();
+          });
         }
         case "dispatch" -> {
           AsyncContext context = request.startAsync();
-          written.thenAccept(
-              result -> {
-                request.setAttribute("result", result);
-                context.dispatch();
-              });
+          written.thenAccept(result -> {
+            request.setAttribute("result", result);
+            context.dispatch();
+          });
         }
         case "error" -> response.sendError(500, "planned");
         default -> executed.add(body);

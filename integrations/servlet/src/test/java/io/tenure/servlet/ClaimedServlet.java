@@ -41,16 +41,14 @@ final class ClaimedServlet implements AutoCloseable {
     server.addConnector(connector);
     ServletContextHandler context = new ServletContextHandler();
     // As in the filter's Javadoc.
-    context.addServletContainerInitializer(
-        (classes, application) -> {
-          FilterRegistration.Dynamic claims =
-              application.addFilter(
-                  "claims",
-                  new ServletClaimFilter(
-                      verifier, request -> request.getRequestURI().substring(1)));
-          claims.setAsyncSupported(true);
-          claims.addMappingForUrlPatterns(dispatches, false, "/*");
-        });
+    context.addServletContainerInitializer((classes, application) -> {
+      FilterRegistration.Dynamic claims =
+          application.addFilter(
+              "claims",
+              new ServletClaimFilter(verifier, request -> request.getRequestURI().substring(1)));
+      claims.setAsyncSupported(true);
+      claims.addMappingForUrlPatterns(dispatches, false, "/*");
+    });
     ServletHolder holder = new ServletHolder(servlet);
     holder.setAsyncSupported(true);
     context.addServlet(holder, "/*");

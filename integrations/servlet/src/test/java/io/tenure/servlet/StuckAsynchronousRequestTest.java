@@ -90,11 +90,10 @@ class StuckAsynchronousRequestTest {
                 throw new UncheckedIOException(e);
               }
             })
-        .whenComplete(
-            (done, failure) -> {
-              failed.complete(failure);
-              context.complete();
-            });
+        .whenComplete((done, failure) -> {
+          failed.complete(failure);
+          context.complete();
+        });
   }
 
   private void read(HttpServletRequest request) throws IOException {

@@ -57,11 +57,9 @@ abstract class ShedLocksTests extends AbstractExtensibleLockProviderIntegrationT
     // The opening of the session must not count.
     awaitTheLock();
     long begun = System.nanoTime();
-    eventually(
-        () ->
-            assertThat(
-                    provider.lock(lockConfig(LOCK_NAME1, Duration.ofHours(1), LOCK_AT_LEAST_FOR)))
-                .hasValueSatisfying(SimpleLock::unlock));
+    eventually(() ->
+        assertThat(provider.lock(lockConfig(LOCK_NAME1, Duration.ofHours(1), LOCK_AT_LEAST_FOR)))
+            .hasValueSatisfying(SimpleLock::unlock));
 
     awaitTheLock();
 
@@ -79,9 +77,7 @@ abstract class ShedLocksTests extends AbstractExtensibleLockProviderIntegrationT
   }
 
   private void awaitTheLock() {
-    eventually(
-        () ->
-            assertThat(provider.lock(lockConfig(LOCK_NAME1)))
-                .hasValueSatisfying(SimpleLock::unlock));
+    eventually(() ->
+        assertThat(provider.lock(lockConfig(LOCK_NAME1))).hasValueSatisfying(SimpleLock::unlock));
   }
 }

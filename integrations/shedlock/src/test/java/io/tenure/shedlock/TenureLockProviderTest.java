@@ -171,12 +171,11 @@ class TenureLockProviderTest {
       CompletableFuture.runAsync(
           limited.lock("a").asLock()::lock, task -> new Thread(task).start());
 
-      eventually(
-          () ->
-              assertThatThrownBy(() -> new TenureLockProvider(limited).lock(atMost("b", LONG)))
-                  .isInstanceOf(LockException.class)
-                  .cause()
-                  .hasMessageContaining("maxWaitingInOutage"));
+      eventually(() ->
+          assertThatThrownBy(() -> new TenureLockProvider(limited).lock(atMost("b", LONG)))
+              .isInstanceOf(LockException.class)
+              .cause()
+              .hasMessageContaining("maxWaitingInOutage"));
     }
   }
 

@@ -31,10 +31,9 @@ public final class CurrentLease {
    */
   public static Lease get() {
     return LockedCall.innermost()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "no method with @WithLock is running in this thread, so there is no lease. The call may have bypassed Spring's proxy, because it came from the same object or a test created the object with new. Or this is another thread, a job or a @LeaderOnly bean: pass the lease to the thread, give the job a Lease parameter, or take the lease from LeadershipEvent.Gained. A suspend function finds its lease in its ReactorContext, under the key Lease::class.java"))
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "no method with @WithLock is running in this thread, so there is no lease. The call may have bypassed Spring's proxy, because it came from the same object or a test created the object with new. Or this is another thread, a job or a @LeaderOnly bean: pass the lease to the thread, give the job a Lease parameter, or take the lease from LeadershipEvent.Gained. A suspend function finds its lease in its ReactorContext, under the key Lease::class.java"))
         .lease();
   }
 }

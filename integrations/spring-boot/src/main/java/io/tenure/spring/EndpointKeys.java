@@ -22,10 +22,8 @@ record EndpointKeys(Jobs jobs, String job) {
     return Map.of(
         "keys",
         jobs.keys(job).entrySet().stream()
-            .map(
-                it ->
-                    new Key(
-                        it.getKey(), KeyStates.of(it.getValue()), EndpointJob.of(it.getValue())))
+            .map(it ->
+                new Key(it.getKey(), KeyStates.of(it.getValue()), EndpointJob.of(it.getValue())))
             .filter(key -> state == null || key.states().contains(state))
             .toList());
   }

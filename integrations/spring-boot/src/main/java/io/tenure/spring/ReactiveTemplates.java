@@ -38,17 +38,16 @@ final class ReactiveTemplates {
       return;
     }
     pathsToTemplates()
-        .forEach(
-            (name, path) -> {
-              if (hasFencedWork(name) && mentions.isFirst("the reactive writes of " + name)) {
-                beans
-                    .getBean(SetupMistakes.class)
-                    .warn(
-                        log,
-                        "the bean '%s' has a fenced job or method and depends on a ReactiveMongoTemplate (%s), whose writes are outside the guarded transaction, and so are neither fenced nor rolled back: write through MongoTemplate or a synchronous repository instead. If the fenced work makes no reactive write, move it to a bean without that dependency, or inject the dependency as an ObjectProvider"
-                            .formatted(name, path));
-              }
-            });
+        .forEach((name, path) -> {
+          if (hasFencedWork(name) && mentions.isFirst("the reactive writes of " + name)) {
+            beans
+                .getBean(SetupMistakes.class)
+                .warn(
+                    log,
+                    "the bean '%s' has a fenced job or method and depends on a ReactiveMongoTemplate (%s), whose writes are outside the guarded transaction, and so are neither fenced nor rolled back: write through MongoTemplate or a synchronous repository instead. If the fenced work makes no reactive write, move it to a bean without that dependency, or inject the dependency as an ObjectProvider"
+                        .formatted(name, path));
+          }
+        });
   }
 
   /** Returns the shortest chain of dependencies for each bean that leads to a template. */

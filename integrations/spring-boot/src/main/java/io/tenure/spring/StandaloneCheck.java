@@ -29,16 +29,15 @@ final class StandaloneCheck {
   /** Checks the manager that a job has declared, or else the main one. Does not block. */
   void start(Optional<TransactionManager> declared) {
     KnownBeans.created(beans, PlatformTransactionManager.class)
-        .forEach(
-            (name, manager) -> {
-              if (manager instanceof MongoTransactionManager mongo
-                  && declared.map(manager::equals).orElseGet(() -> isMain(name))
-                  && mentions.isFirst("the server of " + name)) {
-                Thread thread = new Thread(() -> ask(name, mongo), "tenure-mongodb-check");
-                thread.setDaemon(true);
-                thread.start();
-              }
-            });
+        .forEach((name, manager) -> {
+          if (manager instanceof MongoTransactionManager mongo
+              && declared.map(manager::equals).orElseGet(() -> isMain(name))
+              && mentions.isFirst("the server of " + name)) {
+            Thread thread = new Thread(() -> ask(name, mongo), "tenure-mongodb-check");
+            thread.setDaemon(true);
+            thread.start();
+          }
+        });
   }
 
   private boolean isMain(String manager) {

@@ -27,19 +27,18 @@ final class UnfencedTemplates {
   /** Every transaction calls this method, because a lazy template can appear at any time. */
   void mention(MongoDatabaseFactory guarded) {
     KnownBeans.created(beans, MongoOperations.class)
-        .forEach(
-            (name, bean) -> {
-              if (bean instanceof MongoTemplate template
-                  && bypasses(template.getMongoDatabaseFactory(), guarded)
-                  && mentions.isFirst(name)) {
-                beans
-                    .getBean(SetupMistakes.class)
-                    .warn(
-                        log,
-                        "the MongoTemplate '%s' does not have the transaction manager's MongoDatabaseFactory, so it does not join the transaction of a fenced job or method, and neither its writes nor those of its repositories are fenced: create the template and the MongoTransactionManager from the same factory"
-                            .formatted(name));
-              }
-            });
+        .forEach((name, bean) -> {
+          if (bean instanceof MongoTemplate template
+              && bypasses(template.getMongoDatabaseFactory(), guarded)
+              && mentions.isFirst(name)) {
+            beans
+                .getBean(SetupMistakes.class)
+                .warn(
+                    log,
+                    "the MongoTemplate '%s' does not have the transaction manager's MongoDatabaseFactory, so it does not join the transaction of a fenced job or method, and neither its writes nor those of its repositories are fenced: create the template and the MongoTransactionManager from the same factory"
+                        .formatted(name));
+          }
+        });
   }
 
   private static boolean bypasses(MongoDatabaseFactory other, MongoDatabaseFactory guarded) {

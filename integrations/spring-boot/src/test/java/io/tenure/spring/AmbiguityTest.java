@@ -62,20 +62,19 @@ class AmbiguityTest {
   void healthAndEndpointShowAllClients() {
     application
         .withUserConfiguration(TwoClients.class)
-        .run(
-            context -> {
-              context.getBean("orders", CoordinationClient.class).leaderLatch("a").start().await();
-              context.getBean("billing", CoordinationClient.class).leaderLatch("b").start().await();
+        .run(context -> {
+          context.getBean("orders", CoordinationClient.class).leaderLatch("a").start().await();
+          context.getBean("billing", CoordinationClient.class).leaderLatch("b").start().await();
 
-              assertThat(health(context))
-                  .startsWith("UP ")
-                  .containsSubsequence("orders={", "election 'a'", "billing={", "election 'b'");
-              TenureEndpoint.State state = context.getBean(TenureEndpoint.class).state();
-              assertThat(state.candidate()).isEqualTo("orders-1, billing-1");
-              assertThat(state.elections())
-                  .extracting(TenureEndpoint.Election::name)
-                  .containsExactly("a", "b");
-            });
+          assertThat(health(context))
+              .startsWith("UP ")
+              .containsSubsequence("orders={", "election 'a'", "billing={", "election 'b'");
+          TenureEndpoint.State state = context.getBean(TenureEndpoint.class).state();
+          assertThat(state.candidate()).isEqualTo("orders-1, billing-1");
+          assertThat(state.elections())
+              .extracting(TenureEndpoint.Election::name)
+              .containsExactly("a", "b");
+        });
   }
 
   @Test
@@ -83,15 +82,14 @@ class AmbiguityTest {
     application
         .withUserConfiguration(TwoClients.class)
         .withBean(Job.class)
-        .run(
-            context ->
-                assertThat(
-                        new SetupFailureAnalyzer()
-                            .analyze(context.getStartupFailure())
-                            .getDescription())
-                    .isEqualTo(
-                        "@LeaderScheduled needs one CoordinationClient, but there are"
-                            + " [orders, billing]: mark one of them as @Primary"));
+        .run(context ->
+            assertThat(
+                    new SetupFailureAnalyzer()
+                        .analyze(context.getStartupFailure())
+                        .getDescription())
+                .isEqualTo(
+                    "@LeaderScheduled needs one CoordinationClient, but there are"
+                        + " [orders, billing]: mark one of them as @Primary"));
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -108,11 +106,10 @@ class AmbiguityTest {
     application
         .withUserConfiguration(TwoClients.class, OneIsPrimary.class)
         .withBean(Job.class)
-        .run(
-            context ->
-                assertThat(context.getBean("main", CoordinationClient.class).latches())
-                    .extracting(LeaderLatch::name)
-                    .containsExactly("reports"));
+        .run(context ->
+            assertThat(context.getBean("main", CoordinationClient.class).latches())
+                .extracting(LeaderLatch::name)
+                .containsExactly("reports"));
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -128,12 +125,10 @@ class AmbiguityTest {
     application
         .withUserConfiguration(LatchOfTheSameName.class)
         .withBean(Job.class)
-        .run(
-            context ->
-                eventually(
-                    () ->
-                        assertThat(health(context))
-                            .contains("election 'reports' has two latches of this client")));
+        .run(context ->
+            eventually(() ->
+                assertThat(health(context))
+                    .contains("election 'reports' has two latches of this client")));
   }
 
   static class Listening extends Job {

@@ -26,22 +26,20 @@ class ApplicationHealthTest {
     new ApplicationContextRunner()
         .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
         .withPropertyValues("tenure.store=memory:", "tenure.lease-ttl=5m")
-        .run(
-            context -> {
-              CoordinationClient client = context.getBean(CoordinationClient.class);
-              if (failsOnce) {
-                Schedule daily = Schedule.fixedDelay(Duration.ofDays(1));
-                client.jobs().named("mail").attempts(1).schedule(daily, (lease, due) -> fail());
-              } else {
-                SingletonTask.start(client.leaderLatch("mail"), lease -> fail());
-              }
-              ApplicationHealth health =
-                  new ApplicationHealth(
-                      Map.of("client", client), context.getBean(LeaderScheduledTasks.class));
+        .run(context -> {
+          CoordinationClient client = context.getBean(CoordinationClient.class);
+          if (failsOnce) {
+            Schedule daily = Schedule.fixedDelay(Duration.ofDays(1));
+            client.jobs().named("mail").attempts(1).schedule(daily, (lease, due) -> fail());
+          } else {
+            SingletonTask.start(client.leaderLatch("mail"), lease -> fail());
+          }
+          ApplicationHealth health =
+              new ApplicationHealth(
+                  Map.of("client", client), context.getBean(LeaderScheduledTasks.class));
 
-              eventually(
-                  () -> assertThat(health.details().toString()).contains("java.io.IOException"));
-              assertThat(health.details().toString()).doesNotContain("secret");
-            });
+          eventually(() -> assertThat(health.details().toString()).contains("java.io.IOException"));
+          assertThat(health.details().toString()).doesNotContain("secret");
+        });
   }
 }

@@ -54,11 +54,10 @@ class ComposedAnnotationsTest {
   void aComposedAnnotationActsAsTheOneInIt() {
     application
         .withUserConfiguration(Accounts.class, Reports.class)
-        .run(
-            context -> {
-              assertThat(context.getBean(Accounts.class).lockOf(7)).isEqualTo("accounts/7");
-              assertThat(answer(context.getBean(Reports.class).election)).isEqualTo("reports");
-            });
+        .run(context -> {
+          assertThat(context.getBean(Accounts.class).lockOf(7)).isEqualTo("accounts/7");
+          assertThat(answer(context.getBean(Reports.class).election)).isEqualTo("reports");
+        });
   }
 
   static class TwoLocks {

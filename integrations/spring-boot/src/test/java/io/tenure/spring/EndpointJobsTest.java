@@ -58,18 +58,16 @@ class EndpointJobsTest {
     assertThat(control(open, "pause", "reports", null, null).getStatus()).isEqualTo(200);
     String due = control(open, "run", "reports", null, null).getBody().get("due").toString();
 
-    eventually(
-        () ->
-            assertThat(closed.state().jobs())
-                .singleElement()
-                .satisfies(
-                    job -> {
-                      assertThat(job.pausedSince()).isNotNull();
-                      assertThat(job.lastRun())
-                          .isNotNull()
-                          .extracting(EndpointJob.Run::due, EndpointJob.Run::outcome)
-                          .containsExactly(due, "succeeded");
-                    }));
+    eventually(() ->
+        assertThat(closed.state().jobs())
+            .singleElement()
+            .satisfies(job -> {
+              assertThat(job.pausedSince()).isNotNull();
+              assertThat(job.lastRun())
+                  .isNotNull()
+                  .extracting(EndpointJob.Run::due, EndpointJob.Run::outcome)
+                  .containsExactly(due, "succeeded");
+            }));
   }
 
   @Test
@@ -83,26 +81,24 @@ class EndpointJobsTest {
     TenureEndpoint endpoint = new TenureEndpoint(List.of(other), List::of, true);
     assertThat(control(endpoint, "cancel", "reports", null, null).getStatus()).isEqualTo(409);
     String due = control(endpoint, "run", "reports", null, null).getBody().get("due").toString();
-    eventually(
-        () ->
-            assertThat(endpoint.state().jobs())
-                .singleElement()
-                .matches(job -> job.state().equals("running") && job.runningSince() != null));
+    eventually(() ->
+        assertThat(endpoint.state().jobs())
+            .singleElement()
+            .matches(job -> job.state().equals("running") && job.runningSince() != null));
 
     assertThat(control(endpoint, "cancel", "reports", "noon", null).getStatus()).isEqualTo(400);
     assertThat(control(endpoint, "cancel", "reports", Instant.EPOCH.toString(), null).getStatus())
         .isEqualTo(409);
     assertThat(control(endpoint, "cancel", "reports", due, null).getStatus()).isEqualTo(200);
 
-    eventually(
-        () ->
-            assertThat(endpoint.state().jobs())
-                .singleElement()
-                .matches(job -> job.state().equals("idle"))
-                .extracting(EndpointJob::lastFailure)
-                .isNotNull()
-                .extracting(EndpointJob.Run::error)
-                .isEqualTo(CancellationException.class.getName()));
+    eventually(() ->
+        assertThat(endpoint.state().jobs())
+            .singleElement()
+            .matches(job -> job.state().equals("idle"))
+            .extracting(EndpointJob::lastFailure)
+            .isNotNull()
+            .extracting(EndpointJob.Run::error)
+            .isEqualTo(CancellationException.class.getName()));
   }
 
   @Test
@@ -117,25 +113,21 @@ class EndpointJobsTest {
 
     table.put("acme", after -> Instant.MAX);
     assertThat(control(endpoint, "reload", "invoices", null, null).getStatus()).isEqualTo(200);
-    eventually(
-        () ->
-            assertThat(control(endpoint, "run", "invoices", due, "acme").getBody())
-                .containsEntry("due", due));
+    eventually(() ->
+        assertThat(control(endpoint, "run", "invoices", due, "acme").getBody())
+            .containsEntry("due", due));
 
-    eventually(
-        () ->
-            assertThat(show(endpoint, "invoices", "acme"))
-                .extracting(EndpointJob::lastRun)
-                .isNotNull()
-                .extracting(EndpointJob.Run::due)
-                .isEqualTo(due));
-    eventually(
-        () ->
-            assertThat(endpoint.state().jobs())
-                .extracting(EndpointJob::keys)
-                .containsExactly(
-                    new EndpointJob.Keys(
-                        1, 0, 0, List.of(), List.of(), 0, List.of(), 0, List.of())));
+    eventually(() ->
+        assertThat(show(endpoint, "invoices", "acme"))
+            .extracting(EndpointJob::lastRun)
+            .isNotNull()
+            .extracting(EndpointJob.Run::due)
+            .isEqualTo(due));
+    eventually(() ->
+        assertThat(endpoint.state().jobs())
+            .extracting(EndpointJob::keys)
+            .containsExactly(
+                new EndpointJob.Keys(1, 0, 0, List.of(), List.of(), 0, List.of(), 0, List.of())));
   }
 
   @Test
@@ -193,11 +185,10 @@ class EndpointJobsTest {
     eventually(
         () -> assertThat(control(open, "run", "invoices", due, "acme").getStatus()).isEqualTo(200));
 
-    eventually(
-        () ->
-            assertThat(closed.show("given-up", "invoices", null, null, due, null))
-                .asInstanceOf(MAP)
-                .containsEntry("runs", Map.of("acme", due)));
+    eventually(() ->
+        assertThat(closed.show("given-up", "invoices", null, null, due, null))
+            .asInstanceOf(MAP)
+            .containsEntry("runs", Map.of("acme", due)));
     assertThat(closed.show("keys", "invoices", null, "failing", null, null))
         .asString()
         .contains("key=acme");
@@ -212,11 +203,10 @@ class EndpointJobsTest {
         .containsEntry("runs", Map.of("acme", due));
 
     control(open, "pause", "invoices", null, "acme");
-    eventually(
-        () ->
-            assertThat(control(open, "resume", "invoices", null, null).getBody().get("note"))
-                .asString()
-                .endsWith("acme"));
+    eventually(() ->
+        assertThat(control(open, "resume", "invoices", null, null).getBody().get("note"))
+            .asString()
+            .endsWith("acme"));
   }
 
   @Test

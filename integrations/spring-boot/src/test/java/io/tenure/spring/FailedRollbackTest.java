@@ -58,26 +58,23 @@ class FailedRollbackTest {
 
   @Test
   void aJobFailsWithItsOwnException() {
-    application.run(
-        context -> {
-          try (Lease lease = context.getBean(CoordinationClient.class).lock("job").acquire()) {
-            assertThatThrownBy(() -> context.getBean(Disconnected.class).job(lease))
-                .hasMessage(REASON)
-                .satisfies(
-                    e ->
-                        assertThat(e.getSuppressed())
-                            .singleElement()
-                            .isInstanceOf(TransactionSystemException.class));
-          }
-        });
+    application.run(context -> {
+      try (Lease lease = context.getBean(CoordinationClient.class).lock("job").acquire()) {
+        assertThatThrownBy(() -> context.getBean(Disconnected.class).job(lease))
+            .hasMessage(REASON)
+            .satisfies(e ->
+                assertThat(e.getSuppressed())
+                    .singleElement()
+                    .isInstanceOf(TransactionSystemException.class));
+      }
+    });
   }
 
   @Test
   void aLockedMethodFailsLikeATransactionalOneAndKeepsItsOwnException() {
-    application.run(
-        context ->
-            assertThatThrownBy(() -> context.getBean(Disconnected.class).locked())
-                .isInstanceOf(TransactionSystemException.class)
-                .hasSuppressedException(new SQLException(REASON)));
+    application.run(context ->
+        assertThatThrownBy(() -> context.getBean(Disconnected.class).locked())
+            .isInstanceOf(TransactionSystemException.class)
+            .hasSuppressedException(new SQLException(REASON)));
   }
 }

@@ -89,37 +89,34 @@ class FromShedLockTest {
         .withBean(LockProvider.class, () -> new JdbcTemplateLockProvider(database))
         .withBean(Work.class, () -> mixed)
         .withUserConfiguration(WithShedLock.class, MixedJob.class)
-        .run(
-            first -> {
-              awaitSkippedRun(first.getBean(CoordinationClient.class));
-              assertThat(mixed.hasBegun).isNotDone();
-              old.unlock();
-              answer(mixed.hasBegun);
-              assertThat(lockInOldReplica()).isEmpty();
+        .run(first -> {
+          awaitSkippedRun(first.getBean(CoordinationClient.class));
+          assertThat(mixed.hasBegun).isNotDone();
+          old.unlock();
+          answer(mixed.hasBegun);
+          assertThat(lockInOldReplica()).isEmpty();
 
-              Work next = new Work();
-              next.mayEnd.complete(null);
-              replica
-                  .withBean(NewJob.class, () -> new NewJob(next))
-                  .run(
-                      second -> {
-                        awaitStandby(second.getBean(CoordinationClient.class));
-                        assertThat(next.hasBegun).isNotDone();
-                        mixed.mayEnd.complete(null);
-                        first.close();
-                        answer(next.hasBegun);
-                      });
-            });
+          Work next = new Work();
+          next.mayEnd.complete(null);
+          replica
+              .withBean(NewJob.class, () -> new NewJob(next))
+              .run(second -> {
+                awaitStandby(second.getBean(CoordinationClient.class));
+                assertThat(next.hasBegun).isNotDone();
+                mixed.mayEnd.complete(null);
+                first.close();
+                answer(next.hasBegun);
+              });
+        });
   }
 
   private static void awaitSkippedRun(CoordinationClient client) {
     CompletableFuture<JobEvent> ended = new CompletableFuture<>();
-    client.onJobEvent(
-        event -> {
-          if (event instanceof JobEvent.RunEnded) {
-            ended.complete(event);
-          }
-        });
+    client.onJobEvent(event -> {
+      if (event instanceof JobEvent.RunEnded) {
+        ended.complete(event);
+      }
+    });
     answer(ended);
   }
 

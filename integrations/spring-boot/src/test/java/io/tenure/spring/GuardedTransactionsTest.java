@@ -61,14 +61,13 @@ final class GuardedTransactionsTest {
     SpringFencingGuard guard = guard(guarded);
 
     transaction(database(true))
-        .executeWithoutResult(
-            status -> {
-              assertRefused(guard);
-              // From here on, Spring has a connection of the guarded one too, which it never
-              // commits.
-              new JdbcTemplate(guarded).queryForList("SELECT 1");
-              assertRefused(guard);
-            });
+        .executeWithoutResult(status -> {
+          assertRefused(guard);
+          // From here on, Spring has a connection of the guarded one too, which it never
+          // commits.
+          new JdbcTemplate(guarded).queryForList("SELECT 1");
+          assertRefused(guard);
+        });
 
     assertThat(marks(guarded)).isZero();
   }
@@ -80,15 +79,13 @@ final class GuardedTransactionsTest {
     SpringFencingGuard ordersGuard = guard(orders);
 
     transaction(accounts)
-        .executeWithoutResult(
-            outer ->
-                transaction(orders)
-                    .executeWithoutResult(
-                        inner -> {
-                          accountsGuard.admit(lease);
-                          ordersGuard.admit(lease);
-                          outer.setRollbackOnly();
-                        }));
+        .executeWithoutResult(outer ->
+            transaction(orders)
+                .executeWithoutResult(inner -> {
+                  accountsGuard.admit(lease);
+                  ordersGuard.admit(lease);
+                  outer.setRollbackOnly();
+                }));
 
     assertThat(marks(accounts)).isZero();
     assertThat(marks(orders)).isOne();
@@ -103,16 +100,14 @@ final class GuardedTransactionsTest {
     another.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 
     transaction(accounts)
-        .executeWithoutResult(
-            outer -> {
-              without.executeWithoutResult(
-                  none ->
-                      assertThatIllegalStateException()
-                          .isThrownBy(() -> guard.admit(lease))
-                          .withMessageContaining("there is no transaction"));
-              another.executeWithoutResult(inner -> guard.admit(lease));
-              outer.setRollbackOnly();
-            });
+        .executeWithoutResult(outer -> {
+          without.executeWithoutResult(none ->
+              assertThatIllegalStateException()
+                  .isThrownBy(() -> guard.admit(lease))
+                  .withMessageContaining("there is no transaction"));
+          another.executeWithoutResult(inner -> guard.admit(lease));
+          outer.setRollbackOnly();
+        });
 
     assertThat(marks(accounts)).isOne();
   }
@@ -159,13 +154,12 @@ final class GuardedTransactionsTest {
 
       transaction(accounts).executeWithoutResult(status -> assertRefused(guard));
       new TransactionTemplate(jta)
-          .executeWithoutResult(
-              status -> {
-                guard.admit(lease);
-                // A table cannot be created here without a commit.
-                assertThatThrownBy(() -> guard(pool)).isInstanceOf(SetupException.class);
-                status.setRollbackOnly();
-              });
+          .executeWithoutResult(status -> {
+            guard.admit(lease);
+            // A table cannot be created here without a commit.
+            assertThatThrownBy(() -> guard(pool)).isInstanceOf(SetupException.class);
+            status.setRollbackOnly();
+          });
       assertThat(marks(database)).isZero();
 
       new TransactionTemplate(jta).executeWithoutResult(status -> guard.admit(lease));
@@ -185,12 +179,11 @@ final class GuardedTransactionsTest {
         .executeWithoutResult(status -> jdbc.execute("CREATE TABLE ledger (token BIGINT)"));
 
     transaction(database)
-        .executeWithoutResult(
-            status -> {
-              jdbc.update("INSERT INTO ledger VALUES (1)");
-              guard(new TransactionAwareDataSourceProxy(database)).admit(lease);
-              status.setRollbackOnly();
-            });
+        .executeWithoutResult(status -> {
+          jdbc.update("INSERT INTO ledger VALUES (1)");
+          guard(new TransactionAwareDataSourceProxy(database)).admit(lease);
+          status.setRollbackOnly();
+        });
 
     assertThat(jdbc.queryForList("SELECT token FROM ledger")).isEmpty();
     assertThat(marks(database)).isZero();
@@ -204,11 +197,10 @@ final class GuardedTransactionsTest {
 
   /** The mark ends with the transaction, so it was written there. */
   private void assertRolledBack(TransactionTemplate transaction, SpringFencingGuard guard) {
-    transaction.executeWithoutResult(
-        status -> {
-          guard.admit(lease);
-          status.setRollbackOnly();
-        });
+    transaction.executeWithoutResult(status -> {
+      guard.admit(lease);
+      status.setRollbackOnly();
+    });
     assertThat(marks(accounts)).isZero();
   }
 

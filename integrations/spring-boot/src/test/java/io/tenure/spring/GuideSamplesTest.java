@@ -67,28 +67,26 @@ class GuideSamplesTest {
         .withBean(Payments.Provider.class, () -> this::charge)
         .withBean(Payments.FencedOrders.class)
         .withBean(Payments.class)
-        .run(
-            context -> {
-              context.getBean(Payments.class).pay(7);
-              context.getBean(Payments.class).pay(7);
+        .run(context -> {
+          context.getBean(Payments.class).pay(7);
+          context.getBean(Payments.class).pay(7);
 
-              assertThat(steps)
-                  .containsExactly(
-                      "check under orders/7 in a transaction",
-                      "charge order-7 under orders/7",
-                      "mark under orders/7 in a transaction",
-                      "check under orders/7 in a transaction");
-            });
+          assertThat(steps)
+              .containsExactly(
+                  "check under orders/7 in a transaction",
+                  "charge order-7 under orders/7",
+                  "mark under orders/7 in a transaction",
+                  "check under orders/7 in a transaction");
+        });
   }
 
   @Test
   void theTaskAtStartupHasRunUnderItsLockWhenTheApplicationHasStarted() {
     application
         .withBean(Backfill.class)
-        .run(
-            context -> {
-              assertThat(context).hasNotFailed();
-              assertThat(steps).hasSize(2).containsOnly("convert under backfill in a transaction");
-            });
+        .run(context -> {
+          assertThat(context).hasNotFailed();
+          assertThat(steps).hasSize(2).containsOnly("convert under backfill in a transaction");
+        });
   }
 }

@@ -66,11 +66,10 @@ class LockRegistryTest {
     @Bean
     IntegrationFlow parts(LockRegistry<Lock> registry, CoordinationClient client, Orders orders) {
       return flow ->
-          flow.aggregate(
-                  spec ->
-                      spec.messageStore(orders.parts)
-                          .lockRegistry(registry)
-                          .releaseStrategy(group -> isComplete(group, client)))
+          flow.aggregate(spec ->
+                  spec.messageStore(orders.parts)
+                      .lockRegistry(registry)
+                      .releaseStrategy(group -> isComplete(group, client)))
               .handle(message -> orders.completed.add(message.getPayload()));
     }
 

@@ -18,22 +18,20 @@ class MetricsTest {
   void theApplicationsRegistryHasTheMetricsOfTheClient() {
     application
         .withPropertyValues("tenure.store=memory:")
-        .run(
-            context ->
-                assertThat(context.getBean(MeterRegistry.class).getMeters())
-                    .extracting(meter -> meter.getId().getName())
-                    .isNotEmpty()
-                    .allMatch(name -> name.startsWith("tenure.")));
+        .run(context ->
+            assertThat(context.getBean(MeterRegistry.class).getMeters())
+                .extracting(meter -> meter.getId().getName())
+                .isNotEmpty()
+                .allMatch(name -> name.startsWith("tenure.")));
   }
 
   @Test
   void theMetricsOfSeveralClientsAreTagged() {
     application
         .withUserConfiguration(AmbiguityTest.TwoClients.class)
-        .run(
-            context ->
-                assertThat(context.getBean(MeterRegistry.class).get("tenure.leases").gauges())
-                    .extracting(gauge -> gauge.getId().getTag("client"))
-                    .containsExactlyInAnyOrder("orders", "billing"));
+        .run(context ->
+            assertThat(context.getBean(MeterRegistry.class).get("tenure.leases").gauges())
+                .extracting(gauge -> gauge.getId().getTag("client"))
+                .containsExactlyInAnyOrder("orders", "billing"));
   }
 }

@@ -54,13 +54,12 @@ class PlaceCheckTest {
   void aPlaceholderWithoutAValueIsRefusedAndNotQuoted(String name, String value) {
     application
         .withPropertyValues(name + "=" + value)
-        .run(
-            context -> {
-              assertThat(reportOf(context.getStartupFailure()))
-                  .contains(name + " contains a placeholder", "backslash", "two leaders");
-              assertThat(Throwables.getStackTrace(context.getStartupFailure()))
-                  .doesNotContain("hunter2");
-            });
+        .run(context -> {
+          assertThat(reportOf(context.getStartupFailure()))
+              .contains(name + " contains a placeholder", "backslash", "two leaders");
+          assertThat(Throwables.getStackTrace(context.getStartupFailure()))
+              .doesNotContain("hunter2");
+        });
   }
 
   @ParameterizedTest
@@ -73,23 +72,21 @@ class PlaceCheckTest {
     }
     withBackend
         .withPropertyValues("tenure.namespace=" + written)
-        .run(
-            context ->
-                assertThat(context.getBean(CoordinationClient.class).cells().get("shared"))
-                    .isPresent());
+        .run(context ->
+            assertThat(context.getBean(CoordinationClient.class).cells().get("shared"))
+                .isPresent());
   }
 
   @Test
   void aBackslashIsNoPartOfTheAddressOrTheSchema() {
     withBackend
         .withPropertyValues("tenure.store=postgresql://db/\\$(SHOP)", "tenure.schema=\\$(SHOP)")
-        .run(
-            context -> {
-              TenureProperties properties = context.getBean(TenureProperties.class);
-              assertThat(properties.address()).contains("postgresql://db/$(SHOP)");
-              assertThat(properties.settings(StoreAccess.NONE, warning -> {}).schema())
-                  .contains("$(SHOP)");
-            });
+        .run(context -> {
+          TenureProperties properties = context.getBean(TenureProperties.class);
+          assertThat(properties.address()).contains("postgresql://db/$(SHOP)");
+          assertThat(properties.settings(StoreAccess.NONE, warning -> {}).schema())
+              .contains("$(SHOP)");
+        });
   }
 
   @Test

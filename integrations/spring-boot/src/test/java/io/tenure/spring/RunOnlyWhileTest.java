@@ -87,25 +87,23 @@ class RunOnlyWhileTest {
     blue.isLive = true;
     application
         .withBean(Work.class, () -> blue)
-        .run(
-            first -> {
-              client(first).jobs().runOnlyWhile(() -> blue.isLive);
-              blue.awaitAll();
-              application
-                  .withBean(Work.class, () -> green)
-                  .run(
-                      second -> {
-                        blue.isLive = false;
+        .run(first -> {
+          client(first).jobs().runOnlyWhile(() -> blue.isLive);
+          blue.awaitAll();
+          application
+              .withBean(Work.class, () -> green)
+              .run(second -> {
+                blue.isLive = false;
 
-                        green.awaitAll();
-                        assertThat(blue.isRunning()).isFalse();
-                        assertThat(client(first).latches()).noneMatch(LeaderLatch::isLeader);
-                        assertThat(health(first)).startsWith("UP ").contains("runOnlyWhile");
-                        blue.begun.clear();
-                        blue.isLive = true;
-                      });
-              blue.awaitAll();
-            });
+                green.awaitAll();
+                assertThat(blue.isRunning()).isFalse();
+                assertThat(client(first).latches()).noneMatch(LeaderLatch::isLeader);
+                assertThat(health(first)).startsWith("UP ").contains("runOnlyWhile");
+                blue.begun.clear();
+                blue.isLive = true;
+              });
+          blue.awaitAll();
+        });
   }
 
   /** The replica without a database starts first, so it would lead if it joined an election. */
@@ -125,23 +123,20 @@ class RunOnlyWhileTest {
           }
         };
     application
-        .withInitializer(
-            context -> {
-              if (isLazy) {
-                context.addBeanFactoryPostProcessor(
-                    new LazyInitializationBeanFactoryPostProcessor());
-              }
-            })
+        .withInitializer(context -> {
+          if (isLazy) {
+            context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor());
+          }
+        })
         .withBean(JdbcTemplate.class, () -> new JdbcTemplate(database))
         .withBean(Work.class, () -> cutOff)
         .withUserConfiguration(DatabaseCheck.class)
-        .run(
-            first -> {
-              application.withBean(Work.class, () -> other).run(second -> other.awaitAll());
-              assertThat(cutOff.begun).isEmpty();
+        .run(first -> {
+          application.withBean(Work.class, () -> other).run(second -> other.awaitAll());
+          assertThat(cutOff.begun).isEmpty();
 
-              cutOff.isLive = true;
-              cutOff.awaitAll();
-            });
+          cutOff.isLive = true;
+          cutOff.awaitAll();
+        });
   }
 }

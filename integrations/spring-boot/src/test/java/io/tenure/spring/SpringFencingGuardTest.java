@@ -41,31 +41,28 @@ class SpringFencingGuardTest {
         .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
         .withPropertyValues("tenure.store=memory:")
         .withBean(DataSource.class, () -> dataSource)
-        .run(
-            context -> {
-              CoordinationClient client = context.getBean(CoordinationClient.class);
-              SpringFencingGuard guard = context.getBean(SpringFencingGuard.class);
-              transactions.executeWithoutResult(
-                  status -> jdbc.execute("CREATE TABLE ledger (token BIGINT)"));
-              Lease former = acquire(client);
-              Lease holder = acquire(client);
+        .run(context -> {
+          CoordinationClient client = context.getBean(CoordinationClient.class);
+          SpringFencingGuard guard = context.getBean(SpringFencingGuard.class);
+          transactions.executeWithoutResult(
+              status -> jdbc.execute("CREATE TABLE ledger (token BIGINT)"));
+          Lease former = acquire(client);
+          Lease holder = acquire(client);
 
-              transactions.executeWithoutResult(status -> write(guard, jdbc, holder));
-              assertThatThrownBy(
-                      () ->
-                          transactions.executeWithoutResult(
-                              status -> {
-                                jdbc.update("INSERT INTO ledger VALUES (0)");
-                                write(guard, jdbc, former);
-                              }))
-                  .isInstanceOf(StaleTokenException.class);
+          transactions.executeWithoutResult(status -> write(guard, jdbc, holder));
+          assertThatThrownBy(() ->
+                  transactions.executeWithoutResult(status -> {
+                    jdbc.update("INSERT INTO ledger VALUES (0)");
+                    write(guard, jdbc, former);
+                  }))
+              .isInstanceOf(StaleTokenException.class);
 
-              List<Long> written = jdbc.queryForList("SELECT token FROM ledger", Long.class);
-              assertThat(written).containsExactly(holder.token().value());
-              assertThatIllegalStateException()
-                  .isThrownBy(() -> guard.admit(holder))
-                  .withMessageContaining("@Transactional");
-            });
+          List<Long> written = jdbc.queryForList("SELECT token FROM ledger", Long.class);
+          assertThat(written).containsExactly(holder.token().value());
+          assertThatIllegalStateException()
+              .isThrownBy(() -> guard.admit(holder))
+              .withMessageContaining("@Transactional");
+        });
   }
 
   @Test
@@ -131,12 +128,9 @@ class SpringFencingGuardTest {
         .withPropertyValues("tenure.store=memory:")
         .withBean(DataSource.class, () -> dataSource)
         .withBean(Ledger.class)
-        .run(
-            context ->
-                description[0] =
-                    new SetupFailureAnalyzer()
-                        .analyze(context.getStartupFailure())
-                        .getDescription());
+        .run(context ->
+            description[0] =
+                new SetupFailureAnalyzer().analyze(context.getStartupFailure()).getDescription());
     return description[0];
   }
 

@@ -100,20 +100,17 @@ class SpringLeaseGuardTest {
     Lease lease = context.getBean(CoordinationClient.class).lock("x").acquire();
     assertThatThrownBy(() -> guard.require(lease)).hasMessageContaining("there is no transaction");
 
-    transaction.executeWithoutResult(
-        status -> {
-          guard.require(lease);
-          jdbc.update("INSERT INTO report VALUES (1)");
-          assertThat(takeOver(lease)).isFalse();
-        });
+    transaction.executeWithoutResult(status -> {
+      guard.require(lease);
+      jdbc.update("INSERT INTO report VALUES (1)");
+      assertThat(takeOver(lease)).isFalse();
+    });
     assertThat(takeOver(lease)).isTrue();
-    assertThatThrownBy(
-            () ->
-                transaction.executeWithoutResult(
-                    status -> {
-                      jdbc.update("INSERT INTO report VALUES (2)");
-                      guard.require(lease);
-                    }))
+    assertThatThrownBy(() ->
+            transaction.executeWithoutResult(status -> {
+              jdbc.update("INSERT INTO report VALUES (2)");
+              guard.require(lease);
+            }))
         .isInstanceOf(LeaseLostException.class);
     assertThat(reports()).containsExactly(1);
   }
@@ -170,18 +167,16 @@ class SpringLeaseGuardTest {
   void oneAnnotationFencesAJobWithoutATableForIt() {
     application()
         .withBean(Job.class)
-        .run(
-            context -> {
-              Job job = context.getBean(Job.class);
-              assertThat(takeOver(answer(job.running))).isFalse();
-              assertThat(reports()).isEmpty();
-              job.finish.countDown();
-              eventually(() -> assertThat(reports()).contains(2).doesNotContain(1));
-              assertThat(
-                      outside.queryForList(
-                          "SELECT 1 FROM pg_tables WHERE tablename = 'tenure_fence'"))
-                  .isEmpty();
-            });
+        .run(context -> {
+          Job job = context.getBean(Job.class);
+          assertThat(takeOver(answer(job.running))).isFalse();
+          assertThat(reports()).isEmpty();
+          job.finish.countDown();
+          eventually(() -> assertThat(reports()).contains(2).doesNotContain(1));
+          assertThat(
+                  outside.queryForList("SELECT 1 FROM pg_tables WHERE tablename = 'tenure_fence'"))
+              .isEmpty();
+        });
   }
 
   @Test
@@ -189,12 +184,11 @@ class SpringLeaseGuardTest {
     application()
         .withPropertyValues("tenure.store=memory:")
         .withBean(Job.class)
-        .run(
-            context -> {
-              context.getBean(Job.class).finish.countDown();
-              eventually(() -> assertThat(reports()).contains(2).doesNotContain(1));
-              assertThat(outside.queryForList("SELECT 1 FROM tenure_fence")).hasSize(1);
-            });
+        .run(context -> {
+          context.getBean(Job.class).finish.countDown();
+          eventually(() -> assertThat(reports()).contains(2).doesNotContain(1));
+          assertThat(outside.queryForList("SELECT 1 FROM tenure_fence")).hasSize(1);
+        });
   }
 
   static class Deferring {
@@ -208,15 +202,11 @@ class SpringLeaseGuardTest {
   void aJobThatCannotBeFencedFailsTheStart() {
     application()
         .withBean(Deferring.class)
-        .run(
-            context ->
-                assertThat(context).getFailure().hasStackTraceContaining("must return void"));
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("must return void"));
     application(new DriverManagerDataSource(server.url()))
         .withBean(Job.class)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasStackTraceContaining("its transaction manager"));
+        .run(context ->
+            assertThat(context).getFailure().hasStackTraceContaining("its transaction manager"));
   }
 }

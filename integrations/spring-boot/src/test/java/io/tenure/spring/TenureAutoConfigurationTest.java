@@ -70,15 +70,14 @@ class TenureAutoConfigurationTest {
     Reports[] reports = new Reports[1];
     application
         .withBean(Reports.class)
-        .run(
-            context -> {
-              reports[0] = context.getBean(Reports.class);
-              Instant first = reports[0].runs.poll(1, TimeUnit.MINUTES);
-              Instant second = reports[0].runs.poll(1, TimeUnit.MINUTES);
-              assertThat(second).isAfter(first);
-              assertThat(reports[0].held).isTrue();
-              assertThat(health(context)).startsWith("UP ");
-            });
+        .run(context -> {
+          reports[0] = context.getBean(Reports.class);
+          Instant first = reports[0].runs.poll(1, TimeUnit.MINUTES);
+          Instant second = reports[0].runs.poll(1, TimeUnit.MINUTES);
+          assertThat(second).isAfter(first);
+          assertThat(reports[0].held).isTrue();
+          assertThat(health(context)).startsWith("UP ");
+        });
 
     assertThat(reports[0].stopped.getCount()).isZero();
   }
@@ -86,10 +85,8 @@ class TenureAutoConfigurationTest {
   @Test
   void aJobRunsAlsoWithLazyInitialization() {
     application
-        .withInitializer(
-            context ->
-                context.addBeanFactoryPostProcessor(
-                    new LazyInitializationBeanFactoryPostProcessor()))
+        .withInitializer(context ->
+            context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
         .withBean(Reports.class)
         .run(context -> assertThat(context.getBean(CoordinationClient.class).latches()).hasSize(2));
   }
@@ -98,24 +95,22 @@ class TenureAutoConfigurationTest {
   void aMistakeIsExplainedWithoutAStackTrace() {
     application
         .withPropertyValues("tenure.store=etcd://localhost:2379", "tenure.lease-ttl=1s")
-        .run(
-            context ->
-                assertThat(
-                        new SetupFailureAnalyzer()
-                            .analyze(context.getStartupFailure())
-                            .getDescription())
-                    .startsWith("a TTL on etcd must be")
-                    .endsWith("but leaseTtl is 1000 ms"));
+        .run(context ->
+            assertThat(
+                    new SetupFailureAnalyzer()
+                        .analyze(context.getStartupFailure())
+                        .getDescription())
+                .startsWith("a TTL on etcd must be")
+                .endsWith("but leaseTtl is 1000 ms"));
   }
 
   @Test
   void propertiesSetUpTheClient() {
     application
         .withPropertyValues("tenure.candidate=billing-3", "tenure.lease-ttl=20s")
-        .run(
-            context ->
-                assertThat(context.getBean(CoordinationClient.class).candidate())
-                    .isEqualTo("billing-3"));
+        .run(context ->
+            assertThat(context.getBean(CoordinationClient.class).candidate())
+                .isEqualTo("billing-3"));
   }
 
   static class TwoSchedules {
@@ -147,25 +142,23 @@ class TenureAutoConfigurationTest {
   void invalidScheduledMethodsAreRefusedAtTheStart(Class<?> bean) {
     application
         .withBean(bean)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .rootCause()
-                    .message()
-                    .containsAnyOf("either cron or every", "its parameters", "two methods"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .message()
+                .containsAnyOf("either cron or every", "its parameters", "two methods"));
   }
 
   @Test
   void aMissingStoreIsExplained() {
     application
         .withPropertyValues("tenure.store=")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .rootCause()
-                    .hasMessageContaining("tenure.store is not set"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContaining("tenure.store is not set"));
   }
 
   @Test
@@ -196,16 +189,15 @@ class TenureAutoConfigurationTest {
         .containsKeys(
             Stream.of(TenureProperties.class.getRecordComponents())
                 .map(RecordComponent::getName)
-                .map(
-                    name ->
-                        Map.of(
-                                "endpoint",
-                                "endpoint.controlJobs",
-                                "ssl",
-                                "ssl.bundle",
-                                "jobs",
-                                "jobs.enabled")
-                            .getOrDefault(name, name))
+                .map(name ->
+                    Map.of(
+                            "endpoint",
+                            "endpoint.controlJobs",
+                            "ssl",
+                            "ssl.bundle",
+                            "jobs",
+                            "jobs.enabled")
+                        .getOrDefault(name, name))
                 .map(name -> "tenure." + name.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT))
                 .toArray(String[]::new));
   }

@@ -24,12 +24,11 @@ class TenureEndpointTest {
   private final CoordinationClient standby =
       CoordinationClient.builder(store)
           .candidate("billing-2")
-          .onEvent(
-              event -> {
-                if (event instanceof CoordinationEvent.Standby) {
-                  waits.complete(event);
-                }
-              })
+          .onEvent(event -> {
+            if (event instanceof CoordinationEvent.Standby) {
+              waits.complete(event);
+            }
+          })
           .build();
   private final TenureEndpoint endpoint = new TenureEndpoint(List.of(standby), List::of);
 

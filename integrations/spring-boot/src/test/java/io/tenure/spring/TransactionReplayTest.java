@@ -76,27 +76,26 @@ class TransactionReplayTest {
         .withBean(HikariDataSource.class, () -> pool)
         .withBean(DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(pool))
         .withBean(Accounts.class)
-        .run(
-            context -> {
-              Lease lease = context.getBean(CoordinationClient.class).lock("other").acquire();
-              List<ThrowingCallable> uses =
-                  List.of(
-                      context.getBean(Accounts.class)::write,
-                      () -> GuardedDatabase.using(pool).run(lease, tx -> {}),
-                      () -> sealColumn(pool, lease));
+        .run(context -> {
+          Lease lease = context.getBean(CoordinationClient.class).lock("other").acquire();
+          List<ThrowingCallable> uses =
+              List.of(
+                  context.getBean(Accounts.class)::write,
+                  () -> GuardedDatabase.using(pool).run(lease, tx -> {}),
+                  () -> sealColumn(pool, lease));
 
-              for (ThrowingCallable use : uses) {
-                if (isRefused) {
-                  assertThatIllegalStateException()
-                      .isThrownBy(use)
-                      .withMessageContaining(REFUSAL)
-                      .withMessageNotContaining("jdbc:");
-                } else {
-                  assertThatNoException().isThrownBy(use);
-                }
-              }
-              lease.close();
-            });
+          for (ThrowingCallable use : uses) {
+            if (isRefused) {
+              assertThatIllegalStateException()
+                  .isThrownBy(use)
+                  .withMessageContaining(REFUSAL)
+                  .withMessageNotContaining("jdbc:");
+            } else {
+              assertThatNoException().isThrownBy(use);
+            }
+          }
+          lease.close();
+        });
   }
 
   private static void sealColumn(DataSource pool, Lease lease) throws SQLException {

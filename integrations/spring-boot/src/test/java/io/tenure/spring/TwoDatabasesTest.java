@@ -63,42 +63,38 @@ class TwoDatabasesTest {
   @Test
   void aFencedMethodNeedsAPrimaryDataSourceAndTransactionManager() {
     application(false, false)
-        .run(
-            context ->
-                assertThatThrownBy(context.getBean(Invoices.class)::inMain)
-                    .hasMessageContainingAll("[ordersData, billingData]", "@Primary"));
+        .run(context ->
+            assertThatThrownBy(context.getBean(Invoices.class)::inMain)
+                .hasMessageContainingAll("[ordersData, billingData]", "@Primary"));
     application(true, false)
-        .run(
-            context ->
-                assertThatThrownBy(context.getBean(Invoices.class)::inMain)
-                    .hasMessageContainingAll("[orders, billing]", "@Primary"));
+        .run(context ->
+            assertThatThrownBy(context.getBean(Invoices.class)::inMain)
+                .hasMessageContainingAll("[orders, billing]", "@Primary"));
     application(true, true).run(context -> context.getBean(Invoices.class).inMain());
   }
 
   @Test
   void aFencedMethodOnTheSecondDatabaseIsToldToCallAGuard() {
     application(true, true)
-        .run(
-            context -> {
-              Invoices invoices = context.getBean(Invoices.class);
-              assertThatThrownBy(invoices::inBilling)
-                  .hasMessageContainingAll("remove fenced = true", "CurrentLease.get()");
+        .run(context -> {
+          Invoices invoices = context.getBean(Invoices.class);
+          assertThatThrownBy(invoices::inBilling)
+              .hasMessageContainingAll("remove fenced = true", "CurrentLease.get()");
 
-              invoices.withOwnGuard(new SpringFencingGuard(billing, "tenure_fence").withTable());
-              assertThat(new JdbcTemplate(billing).queryForList("SELECT * FROM tenure_fence"))
-                  .hasSize(1);
-            });
+          invoices.withOwnGuard(new SpringFencingGuard(billing, "tenure_fence").withTable());
+          assertThat(new JdbcTemplate(billing).queryForList("SELECT * FROM tenure_fence"))
+              .hasSize(1);
+        });
   }
 
   @Test
   void theStoreNeedsAPrimaryDataSource() {
     application(false, false)
         .withPropertyValues("tenure.store=")
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .rootCause()
-                    .hasMessageContainingAll("[ordersData, billingData]", "@Primary"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContainingAll("[ordersData, billingData]", "@Primary"));
   }
 }

@@ -20,11 +20,10 @@ class UnknownPropertiesTest {
             "tenure.endpoint.control-jobs=true",
             "tenure.job.enable=false",
             "tenure.namepsace=billing")
-        .run(
-            context ->
-                assertThat(context.getBean(CoordinationClient.class).health().problems())
-                    .containsExactlyInAnyOrder(
-                        "the property tenure.job.enable is unknown and has no effect: did you mean tenure.jobs.enabled?",
-                        "the property tenure.namepsace is unknown and has no effect: did you mean tenure.namespace?"));
+        .run(context ->
+            assertThat(context.getBean(CoordinationClient.class).health().problems())
+                .containsExactlyInAnyOrder(
+                    "the property tenure.job.enable is unknown and has no effect: did you mean tenure.jobs.enabled?",
+                    "the property tenure.namepsace is unknown and has no effect: did you mean tenure.namespace?"));
   }
 }

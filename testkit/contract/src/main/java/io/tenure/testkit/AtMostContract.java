@@ -96,14 +96,13 @@ abstract class AtMostContract extends ContractGroup {
     TestClient a = clients.join("a");
     CountDownLatch never = new CountDownLatch(1);
     Caller<Boolean> working =
-        Caller.start(
-            () -> {
-              try (Lease lease =
-                  a.lock("x").atMostFor(LIMIT).onLoss(LossPolicy.interruptScope()).acquire()) {
-                never.await();
-                return lease.isHeld();
-              }
-            });
+        Caller.start(() -> {
+          try (Lease lease =
+              a.lock("x").atMostFor(LIMIT).onLoss(LossPolicy.interruptScope()).acquire()) {
+            never.await();
+            return lease.isHeld();
+          }
+        });
     assertThat(failure(working.result())).isInstanceOf(InterruptedException.class);
     awaitEntries(lockQueue("x"), 0);
   }

@@ -188,12 +188,11 @@ abstract class CancelContract extends ContractGroup {
       HeldAnswer other = a.faults().next(StoreCall.WATCH_ENTRY).holdAnswer();
       held.close();
       Caller<Boolean> granting =
-          Caller.start(
-              () -> {
-                departure.deliver();
-                other.deliver();
-                return true;
-              });
+          Caller.start(() -> {
+            departure.deliver();
+            other.deliver();
+            return true;
+          });
       attempt.giveUp().run();
       answer(granting.result());
 
@@ -344,11 +343,10 @@ abstract class CancelContract extends ContractGroup {
   void aCallerThatIsAlreadyInterruptedIsGrantedNothing() {
     TestClient a = clients.join("a");
     Caller<Lease> caller =
-        Caller.start(
-            () -> {
-              Thread.currentThread().interrupt();
-              return a.lock("x").acquire();
-            });
+        Caller.start(() -> {
+          Thread.currentThread().interrupt();
+          return a.lock("x").acquire();
+        });
     assertThat(failure(caller.result())).isInstanceOf(InterruptedException.class);
     awaitEntries(lockQueue("x"), 0);
   }
@@ -391,11 +389,10 @@ abstract class CancelContract extends ContractGroup {
     Lease lease = a.lock("x").acquire();
     HeldAnswer removed = a.faults().next(StoreCall.REMOVE).holdAnswer();
     Caller<Boolean> releasing =
-        Caller.start(
-            () -> {
-              lease.close();
-              return true;
-            });
+        Caller.start(() -> {
+          lease.close();
+          return true;
+        });
     removed.awaitAnswer();
     releasing.interrupt();
 

@@ -27,20 +27,18 @@ abstract class CandidateContract extends ContractGroup {
     for (String address : new String[] {"10.0.0.1", "10.0.0.2", "10.0.0.3"}) {
       latch.updateMetadata(Map.of("address", address));
     }
-    eventually(
-        () ->
-            assertThat(a.election("e").leader().map(Candidate::metadata))
-                .contains(Map.of("address", "10.0.0.3")));
+    eventually(() ->
+        assertThat(a.election("e").leader().map(Candidate::metadata))
+            .contains(Map.of("address", "10.0.0.3")));
     assertThat(lease.isHeld()).isTrue();
     assertThat(a.election("e").leader().map(Candidate::token)).contains(lease.token());
 
     latch.resign();
     latch.await();
-    eventually(
-        () ->
-            assertThat(a.election("e").leader().map(Candidate::metadata))
-                .as("metadata of the next term")
-                .contains(Map.of("address", "10.0.0.3")));
+    eventually(() ->
+        assertThat(a.election("e").leader().map(Candidate::metadata))
+            .as("metadata of the next term")
+            .contains(Map.of("address", "10.0.0.3")));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> latch.updateMetadata(Map.of("a", "x\ny")))
         .withMessageContaining("line breaks");
@@ -56,10 +54,9 @@ abstract class CandidateContract extends ContractGroup {
     latch.updateMetadata(Map.of("address", "new"));
     creation.deliver();
 
-    eventually(
-        () ->
-            assertThat(a.election("e").leader().map(Candidate::metadata))
-                .contains(Map.of("address", "new")));
+    eventually(() ->
+        assertThat(a.election("e").leader().map(Candidate::metadata))
+            .contains(Map.of("address", "new")));
   }
 
   @Test

@@ -175,12 +175,11 @@ public abstract class ClusterContract {
       assertFailOver(StoreServer::kill);
       return;
     }
-    assertKeptThroughout(
-        () -> {
-          StoreServer killed = cluster.leader();
-          killed.kill();
-          assertThat(cluster.leader()).isNotSameAs(killed);
-        });
+    assertKeptThroughout(() -> {
+      StoreServer killed = cluster.leader();
+      killed.kill();
+      assertThat(cluster.leader()).isNotSameAs(killed);
+    });
   }
 
   private void assertKeptThroughout(Runnable failure) {

@@ -114,11 +114,10 @@ abstract class ContractGroup {
    * the store, as {@link #restartStore} does.
    */
   final void restoreStore(Runnable backup) {
-    withNewProbe(
-        () -> {
-          backup.run();
-          return true;
-        });
+    withNewProbe(() -> {
+      backup.run();
+      return true;
+    });
   }
 
   private <T> T withNewProbe(Supplier<T> disruption) {

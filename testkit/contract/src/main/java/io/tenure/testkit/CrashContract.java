@@ -65,15 +65,14 @@ abstract class CrashContract extends ContractGroup {
 
     assertThat(answer(next).token()).isGreaterThan(lost.token());
     eventually(() -> assertThat(latch.lease()).isPresent());
-    eventually(
-        () ->
-            assertThat(crashes.all())
-                .containsExactly(
-                    new CrashEvent(
-                        "victim",
-                        ProcessHandle.current().pid(),
-                        List.of("reports"),
-                        List.of("accounts/42", "kept"))));
+    eventually(() ->
+        assertThat(crashes.all())
+            .containsExactly(
+                new CrashEvent(
+                    "victim",
+                    ProcessHandle.current().pid(),
+                    List.of("reports"),
+                    List.of("accounts/42", "kept"))));
     assertThat(kept.isHeld()).isTrue();
     assertThat(entries(lockQueue("kept")).get(0).id()).isEqualTo(keptId);
     eventually(() -> assertThat(directory.files()).hasSize(1));
@@ -91,19 +90,17 @@ abstract class CrashContract extends ContractGroup {
 
     victim.crash();
 
-    eventually(
-        () ->
-            assertThat(neighbour.client().health().problems())
-                .anyMatch(problem -> problem.contains("crashed processes")));
+    eventually(() ->
+        assertThat(neighbour.client().health().problems())
+            .anyMatch(problem -> problem.contains("crashed processes")));
     assertThat(directory.files()).hasSize(2);
     assertThat(crashes.all()).isEmpty();
     neighbour.faults().clear();
-    eventually(
-        () -> {
-          assertThat(crashes.all()).extracting(CrashEvent::locks).containsExactly(List.of("x"));
-          assertThat(neighbour.client().health().problems())
-              .noneMatch(problem -> problem.contains("crashed processes"));
-        });
+    eventually(() -> {
+      assertThat(crashes.all()).extracting(CrashEvent::locks).containsExactly(List.of("x"));
+      assertThat(neighbour.client().health().problems())
+          .noneMatch(problem -> problem.contains("crashed processes"));
+    });
     assertThat(entries(lockQueue("x"))).isEmpty();
   }
 

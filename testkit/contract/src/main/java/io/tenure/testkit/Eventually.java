@@ -69,12 +69,11 @@ public final class Eventually {
    * @throws AssertionError if the condition does not become true
    */
   public static void until(String what, BooleanSupplier condition) {
-    eventually(
-        () -> {
-          if (!condition.getAsBoolean()) {
-            throw new AssertionError("this did not happen within " + BOUND + ": " + what);
-          }
-        });
+    eventually(() -> {
+      if (!condition.getAsBoolean()) {
+        throw new AssertionError("this did not happen within " + BOUND + ": " + what);
+      }
+    });
   }
 
   /**
@@ -127,13 +126,12 @@ public final class Eventually {
    */
   public static Throwable failure(CompletionStage<?> stage) {
     return answer(
-        stage.handle(
-            (value, error) -> {
-              if (error == null) {
-                throw new AssertionError("expected a failure, but the result was " + value);
-              }
-              return Stages.unwrap(error);
-            }));
+        stage.handle((value, error) -> {
+          if (error == null) {
+            throw new AssertionError("expected a failure, but the result was " + value);
+          }
+          return Stages.unwrap(error);
+        }));
   }
 
   private static void call(ThrowingCallable assertion) {

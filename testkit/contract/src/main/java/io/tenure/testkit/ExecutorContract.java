@@ -78,10 +78,9 @@ abstract class ExecutorContract extends ContractGroup {
         clients.joinWithFrequentRenewals(
             "a",
             settings ->
-                settings.executor(
-                    task -> {
-                      throw new RejectedExecutionException("planned: full");
-                    }));
+                settings.executor(task -> {
+                  throw new RejectedExecutionException("planned: full");
+                }));
     LatchEvents latchEvents = new LatchEvents();
     LeaderLatch latch = a.latch("e").start();
     latch.addListener(latchEvents);
@@ -133,10 +132,9 @@ abstract class ExecutorContract extends ContractGroup {
   /** Waits until the lease's deadline has moved by more than the fixture's TTL. */
   private void awaitRenewals(Lease lease) {
     long latest = lease.remaining().toNanos() + System.nanoTime();
-    eventually(
-        () ->
-            assertThat(System.nanoTime() + lease.remaining().toNanos() - latest)
-                .isGreaterThan(fixture.ttl().toNanos()));
+    eventually(() ->
+        assertThat(System.nanoTime() + lease.remaining().toNanos() - latest)
+            .isGreaterThan(fixture.ttl().toNanos()));
     assertThat(lease.isHeld()).isTrue();
   }
 
@@ -178,10 +176,8 @@ abstract class ExecutorContract extends ContractGroup {
 
     latchEvents.reported().await("the loss", event -> event.startsWith("lost " + first.token()));
     assertThat(latch.await().token().isNewerThan(first.token())).isTrue();
-    eventually(
-        () ->
-            assertThat(a.events().all(CoordinationEvent.CallbackFailed.class))
-                .hasSizeBetween(2, 3));
+    eventually(() ->
+        assertThat(a.events().all(CoordinationEvent.CallbackFailed.class)).hasSizeBetween(2, 3));
   }
 
   @Test
@@ -190,10 +186,9 @@ abstract class ExecutorContract extends ContractGroup {
         clients.join(
             "a",
             settings ->
-                settings.onEvent(
-                    event -> {
-                      throw new IllegalStateException("planned");
-                    }));
+                settings.onEvent(event -> {
+                  throw new IllegalStateException("planned");
+                }));
     try (Lease lease = a.lock("x").acquire()) {
       assertThat(lease.isHeld()).isTrue();
     }
@@ -205,15 +200,14 @@ abstract class ExecutorContract extends ContractGroup {
     CompletableFuture<Lease> inner = new CompletableFuture<>();
     a.lock("x")
         .acquireAsync()
-        .thenAccept(
-            lease -> {
-              try {
-                lease.close();
-                inner.complete(a.lock("x").acquire());
-              } catch (InterruptedException e) {
-                inner.completeExceptionally(e);
-              }
-            });
+        .thenAccept(lease -> {
+          try {
+            lease.close();
+            inner.complete(a.lock("x").acquire());
+          } catch (InterruptedException e) {
+            inner.completeExceptionally(e);
+          }
+        });
     assertThat(answer(inner).isHeld()).isTrue();
   }
 

@@ -34,10 +34,9 @@ interface Fault {
       CompletableFuture<T> answer = new CompletableFuture<>();
       request
           .get()
-          .whenComplete(
-              (value, error) ->
-                  answer.completeExceptionally(
-                      new StoreException(Outcome.UNKNOWN, "the answer to " + call + " was lost")));
+          .whenComplete((value, error) ->
+              answer.completeExceptionally(
+                  new StoreException(Outcome.UNKNOWN, "the answer to " + call + " was lost")));
       return answer;
     }
   }

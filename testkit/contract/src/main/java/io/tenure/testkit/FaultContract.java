@@ -328,11 +328,10 @@ abstract class FaultContract extends ContractGroup {
     a.lock("x").acquire();
     a.cutOff();
     Caller<Boolean> closing =
-        Caller.start(
-            () -> {
-              a.client().close();
-              return true;
-            });
+        Caller.start(() -> {
+          a.client().close();
+          return true;
+        });
     assertThat(answer(closing.result())).isTrue();
     awaitEntries(lockQueue("x"), 0);
   }

@@ -86,14 +86,13 @@ abstract class HygieneContract extends ContractGroup {
     }
 
     awaitEntries(lockQueue("x"), 0);
-    eventually(
-        () -> {
-          assertThat(a.faults().openWatches()).isZero();
-          assertThat(b.faults().openWatches()).isZero();
-          assertThat(fixture.watches()).isZero();
-          assertThat(a.client().health()).matches(health -> isQuiet(health));
-          assertThat(b.client().health()).matches(health -> isQuiet(health));
-        });
+    eventually(() -> {
+      assertThat(a.faults().openWatches()).isZero();
+      assertThat(b.faults().openWatches()).isZero();
+      assertThat(fixture.watches()).isZero();
+      assertThat(a.client().health()).matches(health -> isQuiet(health));
+      assertThat(b.client().health()).matches(health -> isQuiet(health));
+    });
     assertThat(a.faults().calls(StoreCall.OPEN_SESSION)).isOne();
   }
 
@@ -170,15 +169,14 @@ abstract class HygieneContract extends ContractGroup {
     assertThat(up.remaining()).isPositive().isLessThan(fixture.ttl());
     a.faults().each(StoreCall.HEARTBEAT).fail(Outcome.UNKNOWN);
     a.faults().each(StoreCall.OPEN_SESSION).fail(Outcome.NOT_DONE);
-    eventually(
-        () -> {
-          Health suspect = a.client().health();
-          assertThat(suspect.status()).isEqualTo(Health.Status.SUSPECT);
-          assertThat(suspect.problems())
-              .singleElement()
-              .asString()
-              .startsWith("the session cannot be renewed: ");
-        });
+    eventually(() -> {
+      Health suspect = a.client().health();
+      assertThat(suspect.status()).isEqualTo(Health.Status.SUSPECT);
+      assertThat(suspect.problems())
+          .singleElement()
+          .asString()
+          .startsWith("the session cannot be renewed: ");
+    });
     answer(lease.lost());
     CompletableFuture<Lease> again = a.lock("x").acquireAsync();
 

@@ -40,11 +40,10 @@ abstract class LossContract extends ContractGroup {
     first.lost().thenAccept(reason -> steps.accept("lost: " + reason));
     CompletableFuture<Boolean> heldWhenTheNextOneAcquired = new CompletableFuture<>();
     CompletableFuture<Lease> second = clients.join("b").lock("x").acquireAsync();
-    second.thenAccept(
-        lease -> {
-          heldWhenTheNextOneAcquired.complete(first.isHeld());
-          steps.accept("acquired");
-        });
+    second.thenAccept(lease -> {
+      heldWhenTheNextOneAcquired.complete(first.isHeld());
+      steps.accept("acquired");
+    });
     awaitEntries(lockQueue("x"), 2);
     a.cutOff();
 
@@ -70,11 +69,10 @@ abstract class LossContract extends ContractGroup {
     assertThat(reported.all()).containsExactly(LossReason.EXPIRED);
     assertThat(a.events().all(CoordinationEvent.Lost.class))
         .singleElement()
-        .satisfies(
-            lost -> {
-              assertThat(lost.token()).isEqualTo(lease.token());
-              assertThat(lost.reason()).isEqualTo(LossReason.EXPIRED);
-            });
+        .satisfies(lost -> {
+          assertThat(lost.token()).isEqualTo(lease.token());
+          assertThat(lost.reason()).isEqualTo(LossReason.EXPIRED);
+        });
   }
 
   @Test
@@ -287,14 +285,13 @@ abstract class LossContract extends ContractGroup {
     CompletableFuture<Lease> acquired = new CompletableFuture<>();
     CountDownLatch never = new CountDownLatch(1);
     Caller<Boolean> working =
-        Caller.start(
-            () -> {
-              try (Lease lease = a.lock("x").acquire()) {
-                acquired.complete(lease);
-                never.await();
-                return lease.isHeld();
-              }
-            });
+        Caller.start(() -> {
+          try (Lease lease = a.lock("x").acquire()) {
+            acquired.complete(lease);
+            never.await();
+            return lease.isHeld();
+          }
+        });
     answer(acquired);
     revoke(lockQueue("x"));
 
@@ -307,13 +304,12 @@ abstract class LossContract extends ContractGroup {
     TestClient a = clients.joinWithFrequentRenewals("a");
     CountDownLatch expired = new CountDownLatch(1);
     Caller<Boolean> working =
-        Caller.start(
-            () -> {
-              a.lock("x").onLoss(LossPolicy.interruptScope()).acquire().close();
-              a.lock("y").acquire(); // The default loss policy does not interrupt.
-              expired.await();
-              return Thread.interrupted();
-            });
+        Caller.start(() -> {
+          a.lock("x").onLoss(LossPolicy.interruptScope()).acquire().close();
+          a.lock("y").acquire(); // The default loss policy does not interrupt.
+          expired.await();
+          return Thread.interrupted();
+        });
     awaitEntries(lockQueue("y"), 1);
     revoke(lockQueue("y"));
     a.events().await(CoordinationEvent.Lost.class);

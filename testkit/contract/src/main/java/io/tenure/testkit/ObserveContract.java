@@ -135,11 +135,10 @@ abstract class ObserveContract extends SpiGroup {
     clients
         .join("o")
         .election("e")
-        .observe(
-            leader -> {
-              seen.accept(leader.map(Candidate::id));
-              throw new IllegalStateException("planned");
-            });
+        .observe(leader -> {
+          seen.accept(leader.map(Candidate::id));
+          throw new IllegalStateException("planned");
+        });
     seen.await("no leader", Optional.empty()::equals);
     clients.join("a").latch("e").start().await();
     seen.await("the leader", Optional.of("a")::equals);

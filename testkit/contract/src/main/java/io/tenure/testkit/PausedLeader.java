@@ -67,11 +67,10 @@ interface PausedLeader extends AutoCloseable {
             signal.join();
           }
         };
-    Caller.start(
-        () -> {
-          LateLeader.lead(member.client(), settings, control);
-          return member;
-        });
+    Caller.start(() -> {
+      LateLeader.lead(member.client(), settings, control);
+      return member;
+    });
     return new PausedLeader() {
       @Override
       public String line() throws InterruptedException {

@@ -252,14 +252,13 @@ abstract class RegressionContract extends ContractGroup {
     CompletableFuture<Void> callback =
         a.lock("x")
             .acquireAsync()
-            .thenAccept(
-                lease -> {
-                  try {
-                    end.await();
-                  } catch (InterruptedException e) {
-                    Thread.currentThread().interrupt();
-                  }
-                });
+            .thenAccept(lease -> {
+              try {
+                end.await();
+              } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+              }
+            });
     awaitEntries(lockQueue("x"), 2);
     held.close();
     eventually(() -> assertThat(a.client().health().held()).isOne());

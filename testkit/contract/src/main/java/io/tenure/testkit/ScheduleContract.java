@@ -169,11 +169,10 @@ abstract class ScheduleContract extends ContractGroup {
         });
     answer(begun);
     Caller<TestClient> closing =
-        Caller.start(
-            () -> {
-              member.close();
-              return member;
-            });
+        Caller.start(() -> {
+          member.close();
+          return member;
+        });
     member.events().await(CoordinationEvent.Resigning.class);
     finish.countDown();
     answer(closing.result());
@@ -314,9 +313,8 @@ abstract class ScheduleContract extends ContractGroup {
 
     assertThat(jobs.cancel("e", answer(begun))).isTrue();
 
-    eventually(
-        () ->
-            assertThat(jobs.status("e").flatMap(JobStatus::lastRun).map(JobRun::outcome))
-                .contains(JobRun.Outcome.GIVEN_UP));
+    eventually(() ->
+        assertThat(jobs.status("e").flatMap(JobStatus::lastRun).map(JobRun::outcome))
+            .contains(JobRun.Outcome.GIVEN_UP));
   }
 }

@@ -51,12 +51,11 @@ abstract class ShardContract extends ContractGroup {
 
   /** Waits until each member owns the given number of shards. */
   private Map<String, Set<Integer>> awaitShares(Map<String, Integer> sizes) {
-    eventually(
-        () -> {
-          Map<String, Integer> found = new HashMap<>();
-          shares().forEach((member, share) -> found.put(member, share.size()));
-          assertThat(found).isEqualTo(sizes);
-        });
+    eventually(() -> {
+      Map<String, Integer> found = new HashMap<>();
+      shares().forEach((member, share) -> found.put(member, share.size()));
+      assertThat(found).isEqualTo(sizes);
+    });
     return shares();
   }
 

@@ -122,10 +122,9 @@ abstract class TokenContract extends ContractGroup {
     first.close();
     Lease lease = answer(second);
 
-    eventually(
-        () ->
-            assertThat(clients.join("c").lock("x").holder().orElseThrow().token())
-                .isEqualTo(lease.token()));
+    eventually(() ->
+        assertThat(clients.join("c").lock("x").holder().orElseThrow().token())
+            .isEqualTo(lease.token()));
   }
 
   @Test
@@ -239,12 +238,11 @@ abstract class TokenContract extends ContractGroup {
     // The backup must be older than the owner's last renewal. Waiting for two renewals ensures
     // that, because the first may have been sent before the backup was taken.
     int renewals = owner.events().all(CoordinationEvent.Renewed.class).size();
-    eventually(
-        () ->
-            assertThat(
-                    owner.events().all(CoordinationEvent.Renewed.class).size() >= renewals + 2
-                        || owner.client().health().session().isEmpty())
-                .isTrue());
+    eventually(() ->
+        assertThat(
+                owner.events().all(CoordinationEvent.Renewed.class).size() >= renewals + 2
+                    || owner.client().health().session().isEmpty())
+            .isTrue());
     owner.cutOff();
     restoreStore(backup);
     writeUntilTheStoreHasCaughtUp();

@@ -50,13 +50,12 @@ public final class Undeployed {
     WeakReference<ClassLoader> loader = runAndClose(application.getName(), argument);
     forgetRecords();
 
-    eventually(
-        () -> {
-          System.gc();
-          // Assert on a boolean. A failed assertion on the class loader itself would hold a
-          // reference to the loader, and so keep it from being collected.
-          assertThat(loader.refersTo(null)).isTrue();
-        });
+    eventually(() -> {
+      System.gc();
+      // Assert on a boolean. A failed assertion on the class loader itself would hold a
+      // reference to the loader, and so keep it from being collected.
+      assertThat(loader.refersTo(null)).isTrue();
+    });
   }
 
   /**
@@ -93,15 +92,14 @@ public final class Undeployed {
       throws InterruptedException, ExecutionException {
     CompletableFuture<Void> done = new CompletableFuture<>();
     Thread main =
-        new Thread(
-            () -> {
-              try {
-                program.run();
-                done.complete(null);
-              } catch (RuntimeException | Error e) {
-                done.completeExceptionally(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            program.run();
+            done.complete(null);
+          } catch (RuntimeException | Error e) {
+            done.completeExceptionally(e);
+          }
+        });
     main.setContextClassLoader(loader);
     main.start();
     main.join();
@@ -116,14 +114,13 @@ public final class Undeployed {
 
   private static URL[] classPath() {
     return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))
-        .map(
-            entry -> {
-              try {
-                return new File(entry).toURI().toURL();
-              } catch (MalformedURLException e) {
-                throw new AssertionError(e);
-              }
-            })
+        .map(entry -> {
+          try {
+            return new File(entry).toURI().toURL();
+          } catch (MalformedURLException e) {
+            throw new AssertionError(e);
+          }
+        })
         .toArray(URL[]::new);
   }
 }

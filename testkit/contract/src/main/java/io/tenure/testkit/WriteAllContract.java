@@ -227,11 +227,9 @@ abstract class WriteAllContract extends ContractGroup {
     revoke(lockQueue("x"));
 
     assertThatExceptionOfType(LeaseLostException.class)
-        .isThrownBy(
-            () ->
-                guarded.writeAll(
-                    List.of(
-                        put("b", Expected.absent(), "2"), put("a", Expected.version(held), "2"))))
+        .isThrownBy(() ->
+            guarded.writeAll(
+                List.of(put("b", Expected.absent(), "2"), put("a", Expected.version(held), "2"))))
         .satisfies(e -> assertThat(e.token()).isEqualTo(lease.token()));
     assertThat(answer(lease.lost())).isEqualTo(LossReason.REVOKED);
     assertThat(failure(guarded.writeAllAsync(creations(2)))).isInstanceOf(LeaseLostException.class);

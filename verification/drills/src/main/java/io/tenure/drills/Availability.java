@@ -115,11 +115,10 @@ public final class Availability {
     try {
       List<Callable<Void>> tasks = new ArrayList<>();
       for (MeasuredStore store : stores) {
-        tasks.add(
-            () -> {
-              store.measure(series);
-              return null;
-            });
+        tasks.add(() -> {
+          store.measure(series);
+          return null;
+        });
       }
       for (Future<Void> task : threads.invokeAll(tasks)) {
         task.get();

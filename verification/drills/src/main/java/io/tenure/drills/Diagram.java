@@ -85,14 +85,13 @@ final class Diagram {
     replicas.forEach(this::drawReplica);
     drawLedger();
     only(moments, What.REFUSED)
-        .forEach(
-            write ->
-                drawLateWrite(
-                    write,
-                    "Rejected",
-                    token(write.token())
-                        + " is older than "
-                        + token(Long.parseLong(write.report().detail()))));
+        .forEach(write ->
+            drawLateWrite(
+                write,
+                "Rejected",
+                token(write.token())
+                    + " is older than "
+                    + token(Long.parseLong(write.report().detail()))));
     only(moments, What.LANDED)
         .forEach(write -> drawLateWrite(write, "Applied", "no guard checks the token"));
     svg.format("</svg>%n");

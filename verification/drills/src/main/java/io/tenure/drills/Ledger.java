@@ -56,7 +56,8 @@ final class Ledger {
             replica VARCHAR(64) NOT NULL,
             token BIGINT NOT NULL,
             seq BIGINT NOT NULL,
-            note VARCHAR(255) NOT NULL)""");
+            note VARCHAR(255) NOT NULL)\
+          """);
     }
   }
 

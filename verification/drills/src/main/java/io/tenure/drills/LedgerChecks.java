@@ -28,15 +28,14 @@ final class LedgerChecks {
     return new Check(
         sentLate(held, What.REFUSED).isPresent() && landed.isEmpty(),
         landed
-            .map(
-                moment ->
-                    "the late write of "
-                        + moment.replica()
-                        + " under token "
-                        + moment.token()
-                        + " was accepted as row "
-                        + moment.report().detail()
-                        + ", although another leader had written before")
+            .map(moment ->
+                "the late write of "
+                    + moment.replica()
+                    + " under token "
+                    + moment.token()
+                    + " was accepted as row "
+                    + moment.report().detail()
+                    + ", although another leader had written before")
             .orElse("the guard refused the write that the frozen leader sent when it resumed"));
   }
 

@@ -79,28 +79,27 @@ final class MeasuredStore {
    * has failed.
    */
   void measure(Series series) throws InterruptedException {
-    attempt(
-        () -> {
-          switch (series) {
-            case STOP -> disturb(series, runs, ReplicaPair::stop, Optional.empty());
-            case KILL -> disturb(series, runs, ReplicaPair::kill, Optional.empty());
-            case FREEZE -> disturb(series, longRuns(), ReplicaPair::freeze, Optional.empty());
-            case CRASH_DIRECTORY -> {
-              Path directory = cleanup.add(CrashDirectory.create()).path();
-              disturb(series, runs, ReplicaPair::kill, Optional.of(directory));
-            }
-            case STORE_LEADER -> {
-              if (store instanceof ReplicatedStore replicated && replicated.hasSeveralServers()) {
-                failStoreLeaders(series, replicated::another, ReplicatedStore::leaderKiller);
-              }
-            }
-            case STORE_LEADER_FROZEN -> {
-              if (store instanceof StartedStore started && started.kind() == Stores.MONGODB) {
-                failStoreLeaders(series, started::another, StartedStore::leaderFreezer);
-              }
-            }
+    attempt(() -> {
+      switch (series) {
+        case STOP -> disturb(series, runs, ReplicaPair::stop, Optional.empty());
+        case KILL -> disturb(series, runs, ReplicaPair::kill, Optional.empty());
+        case FREEZE -> disturb(series, longRuns(), ReplicaPair::freeze, Optional.empty());
+        case CRASH_DIRECTORY -> {
+          Path directory = cleanup.add(CrashDirectory.create()).path();
+          disturb(series, runs, ReplicaPair::kill, Optional.of(directory));
+        }
+        case STORE_LEADER -> {
+          if (store instanceof ReplicatedStore replicated && replicated.hasSeveralServers()) {
+            failStoreLeaders(series, replicated::another, ReplicatedStore::leaderKiller);
           }
-        });
+        }
+        case STORE_LEADER_FROZEN -> {
+          if (store instanceof StartedStore started && started.kind() == Stores.MONGODB) {
+            failStoreLeaders(series, started::another, StartedStore::leaderFreezer);
+          }
+        }
+      }
+    });
   }
 
   /**

@@ -25,10 +25,9 @@ enum Stores {
   MONGODB(Servers::mongodbReplicaSet),
 
   /** SQLite has no server to start. The store is a temporary file. */
-  SQLITE(
-      () -> {
-        throw new IllegalStateException("SQLite has no server");
-      }),
+  SQLITE(() -> {
+    throw new IllegalStateException("SQLite has no server");
+  }),
 
   /** A Kubernetes API server, which keeps its data in an etcd server. */
   KUBERNETES(Servers::etcd);
@@ -38,7 +37,8 @@ enum Stores {
   /** Undoes the test kit's tuning, so that the measured times are those of an untuned cluster. */
   private static final String CONSUL_DEFAULTS =
       """
-      {"performance": {"raft_multiplier": 5}, "autopilot": {"server_stabilization_time": "10s"}}""";
+      {"performance": {"raft_multiplier": 5}, "autopilot": {"server_stabilization_time": "10s"}}\
+      """;
 
   private final Supplier<ServerSetup> servers;
 
@@ -94,14 +94,13 @@ enum Stores {
     return kinds.stream()
         .filter(kind -> kind.scheme().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "a store that can be started here is one of "
-                        + names(kinds)
-                        + ", but this is '"
-                        + name
-                        + "'"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "a store that can be started here is one of "
+                    + names(kinds)
+                    + ", but this is '"
+                    + name
+                    + "'"));
   }
 
   private static String names(List<Stores> kinds) {

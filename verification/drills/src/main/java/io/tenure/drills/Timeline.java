@@ -85,20 +85,19 @@ final class Timeline {
 
   private String since(TimedReport elected) {
     return endOfTerm
-        .map(
-            end ->
-                String.format(
-                    Locale.ROOT,
-                    ", %.3f s after %s %s",
-                    (elected.atNanos() - end.atNanos()) / NANOS_PER_SECOND,
-                    end.replica(),
-                    switch (end.report().what()) {
-                      case KILLED -> "was killed";
-                      case FROZEN -> "was frozen";
-                      case STOP_REQUESTED -> "was asked to stop";
-                      case LOST -> "lost its lease";
-                      default -> "released its lease";
-                    }))
+        .map(end ->
+            String.format(
+                Locale.ROOT,
+                ", %.3f s after %s %s",
+                (elected.atNanos() - end.atNanos()) / NANOS_PER_SECOND,
+                end.replica(),
+                switch (end.report().what()) {
+                  case KILLED -> "was killed";
+                  case FROZEN -> "was frozen";
+                  case STOP_REQUESTED -> "was asked to stop";
+                  case LOST -> "lost its lease";
+                  default -> "released its lease";
+                }))
         .orElse("");
   }
 }

@@ -175,12 +175,11 @@ final class CrashDirectoryTest {
 
       Files.delete(directory.files().get(0));
 
-      eventually(
-          () ->
-              assertThat(client.health().problems())
-                  .singleElement()
-                  .asString()
-                  .contains("will take the TTL", "its socket was deleted"));
+      eventually(() ->
+          assertThat(client.health().problems())
+              .singleElement()
+              .asString()
+              .contains("will take the TTL", "its socket was deleted"));
     }
   }
 

@@ -73,12 +73,11 @@ final class ExitInACallbackTest {
       LeaderLatch latch = client.leaderLatch("e").drainWithin(Duration.ofHours(1));
       Runtime.getRuntime()
           .addShutdownHook(
-              new Thread(
-                  () -> {
-                    latch.close();
-                    client.close();
-                    System.out.println("closed");
-                  }));
+              new Thread(() -> {
+                latch.close();
+                client.close();
+                System.out.println("closed");
+              }));
       latch.addListener(new Exiting(args[0]));
       latch.start().await();
       switch (args[0]) {

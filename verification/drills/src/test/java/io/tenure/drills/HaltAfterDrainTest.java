@@ -189,11 +189,10 @@ final class HaltAfterDrainTest {
       var late =
           (CoordinationEvent.DrainTimedOut) next(CoordinationEvent.DrainTimedOut.class::isInstance);
       CoordinationEvent end =
-          next(
-              it ->
-                  it instanceof CoordinationEvent.Lost
-                      || (it instanceof CoordinationEvent.Released released
-                          && released.token().equals(late.token())));
+          next(it ->
+              it instanceof CoordinationEvent.Lost
+                  || (it instanceof CoordinationEvent.Released released
+                      && released.token().equals(late.token())));
       while (other
           .election(late.name())
           .leader()

@@ -110,15 +110,14 @@ final class ShardedProcessesTest {
     members.stream()
         .flatMap(member -> work(member).stream())
         .sorted(Comparator.comparingLong(Work::beganNanos))
-        .forEach(
-            next -> {
-              Work previous = before.put(next.shard, next);
-              if (previous != null) {
-                assertThat(previous.endedNanos)
-                    .as("the end of %s, before %s", previous, next)
-                    .isLessThan(next.beganNanos);
-              }
-            });
+        .forEach(next -> {
+          Work previous = before.put(next.shard, next);
+          if (previous != null) {
+            assertThat(previous.endedNanos)
+                .as("the end of %s, before %s", previous, next)
+                .isLessThan(next.beganNanos);
+          }
+        });
     assertThat(before).hasSize(ShardMember.SHARDS);
   }
 }

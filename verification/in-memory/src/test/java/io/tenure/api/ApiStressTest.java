@@ -83,11 +83,10 @@ final class ApiStressTest {
     }
     for (int i = 0; i < CLIENTS; i++) {
       CoordinationClient client = clients.get(i);
-      eventually(
-          () ->
-              assertThat(client.health())
-                  .extracting(Health::held, Health::waiting, Health::cleaning)
-                  .containsOnly(0));
+      eventually(() ->
+          assertThat(client.health())
+              .extracting(Health::held, Health::waiting, Health::cleaning)
+              .containsOnly(0));
     }
   }
 

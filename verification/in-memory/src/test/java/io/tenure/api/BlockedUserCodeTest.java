@@ -69,11 +69,10 @@ class BlockedUserCodeTest {
   void aLossInterruptsWhileTheThreadFactoryIsBlocked() throws InterruptedException {
     CoordinationClient client =
         client()
-            .threadFactory(
-                task -> {
-                  unblocked.join();
-                  return new Thread(task);
-                })
+            .threadFactory(task -> {
+              unblocked.join();
+              return new Thread(task);
+            })
             .build();
     SingletonTask.start(client.leaderLatch("e").drainWithin(Duration.ZERO), lease -> {});
     assertLossInterrupts(client);

@@ -39,11 +39,10 @@ final class BusyCallbacksTest {
       client
           .lock("work/" + i)
           .acquireAsync()
-          .thenRun(
-              () -> {
-                working.countDown();
-                workMayEnd.acquireUninterruptibly();
-              });
+          .thenRun(() -> {
+            working.countDown();
+            workMayEnd.acquireUninterruptibly();
+          });
       gate.close();
     }
     working.await();

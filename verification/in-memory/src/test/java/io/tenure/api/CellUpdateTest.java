@@ -100,13 +100,12 @@ class CellUpdateTest {
   void aChangeThatThrowsOrReturnsNullWritesNothing() throws InterruptedException {
     var thrown = new EmptyCellException("another", Expected.version(1));
 
-    assertThatThrownBy(
-            () ->
-                cells.update(
-                    "k",
-                    old -> {
-                      throw thrown;
-                    }))
+    assertThatThrownBy(() ->
+            cells.update(
+                "k",
+                old -> {
+                  throw thrown;
+                }))
         .isSameAs(thrown);
     assertThatNullPointerException()
         .isThrownBy(() -> cells.update("k", old -> null))

@@ -40,15 +40,13 @@ final class ChangedScheduleTest {
         replicas.join(replicas.store, builder -> builder.instantSource(() -> now))) {
       SingletonTask.schedule(
           client.leaderLatch("invoices"), schedule, (lease, due) -> runs.add(due));
-      eventually(
-          () -> {
-            String record = cell("schedule:invoices");
-            assertThat(record).startsWith("done=").doesNotContain("running");
-            assertThat(schedule.next(Instant.parse(record.substring("done=".length()))))
-                .isAfter(now);
-            assertThat(cell("planned:invoices")).isNotEmpty();
-            assertThat(cell("upcoming:invoices")).isNotEmpty();
-          });
+      eventually(() -> {
+        String record = cell("schedule:invoices");
+        assertThat(record).startsWith("done=").doesNotContain("running");
+        assertThat(schedule.next(Instant.parse(record.substring("done=".length())))).isAfter(now);
+        assertThat(cell("planned:invoices")).isNotEmpty();
+        assertThat(cell("upcoming:invoices")).isNotEmpty();
+      });
     }
     return runs;
   }

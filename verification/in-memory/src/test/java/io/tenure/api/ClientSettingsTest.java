@@ -48,24 +48,22 @@ class ClientSettingsTest {
 
   @Test
   void twoRenewalsAndTheMarginMustFitIntoTheTimeToLive() {
-    assertThatThrownBy(
-            () ->
-                builder()
-                    .leaseTtl(Duration.ofSeconds(10))
-                    .safetyMargin(Duration.ofSeconds(2))
-                    .renewEvery(Duration.ofSeconds(4))
-                    .build())
+    assertThatThrownBy(() ->
+            builder()
+                .leaseTtl(Duration.ofSeconds(10))
+                .safetyMargin(Duration.ofSeconds(2))
+                .renewEvery(Duration.ofSeconds(4))
+                .build())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("two renewals and the safety margin must fit into the TTL")
         .hasMessageContaining("leaseTtl is 10 s, safetyMargin 2000 ms and renewEvery 4000 ms");
-    assertThatCode(
-            () ->
-                builder()
-                    .leaseTtl(Duration.ofSeconds(10))
-                    .safetyMargin(Duration.ofSeconds(2))
-                    .renewEvery(Duration.ofMillis(3_900))
-                    .build()
-                    .close())
+    assertThatCode(() ->
+            builder()
+                .leaseTtl(Duration.ofSeconds(10))
+                .safetyMargin(Duration.ofSeconds(2))
+                .renewEvery(Duration.ofMillis(3_900))
+                .build()
+                .close())
         .doesNotThrowAnyException();
   }
 

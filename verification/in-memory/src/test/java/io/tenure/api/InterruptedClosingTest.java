@@ -88,12 +88,11 @@ class InterruptedClosingTest {
 
   @Test
   void ofEverythingInTheOrderOfATryStatement() throws InterruptedException {
-    assertOthersWaitForTheWork(
-        task -> {
-          task.close();
-          latch.close();
-          client.close();
-        });
+    assertOthersWaitForTheWork(task -> {
+      task.close();
+      latch.close();
+      client.close();
+    });
   }
 
   @Test

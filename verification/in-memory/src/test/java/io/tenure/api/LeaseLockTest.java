@@ -133,11 +133,10 @@ class LeaseLockTest {
     WeakReference<Lease> lease = new WeakReference<>(lock.lease());
     lock.unlock();
 
-    eventually(
-        () -> {
-          System.gc();
-          assertThat(lease.get()).isNull();
-        });
+    eventually(() -> {
+      System.gc();
+      assertThat(lease.get()).isNull();
+    });
   }
 
   @Test
@@ -145,14 +144,13 @@ class LeaseLockTest {
     answer(
         CompletableFuture.runAsync(view.atMostFor(Duration.ofHours(1)).asLock()::lock, NEW_THREAD));
 
-    eventually(
-        () -> {
-          System.gc();
-          assertThat(client.health().problems())
-              .singleElement()
-              .asString()
-              .contains("other-thread", "until its atMostFor limit");
-        });
+    eventually(() -> {
+      System.gc();
+      assertThat(client.health().problems())
+          .singleElement()
+          .asString()
+          .contains("other-thread", "until its atMostFor limit");
+    });
   }
 
   @Test

@@ -31,12 +31,10 @@ final class ScopedWorkTest {
   void blockingWorkRunsUnderTheLeaseWhichIsReleasedAlsoAfterAnException() throws Exception {
     boolean held = lock.withLease(Lease::isHeld);
     assertThat(held).isTrue();
-    assertThatThrownBy(
-            () ->
-                lock.withLease(
-                    lease -> {
-                      throw new IOException("full");
-                    }))
+    assertThatThrownBy(() ->
+            lock.withLease(lease -> {
+              throw new IOException("full");
+            }))
         .isInstanceOf(IOException.class);
     assertFree();
   }
@@ -61,11 +59,10 @@ final class ScopedWorkTest {
     CompletableFuture<Lease> started = new CompletableFuture<>();
     CompletableFuture<String> work = new CompletableFuture<>();
     CompletableFuture<String> request =
-        lock.withLeaseAsync(
-            lease -> {
-              started.complete(lease);
-              return work;
-            });
+        lock.withLeaseAsync(lease -> {
+          started.complete(lease);
+          return work;
+        });
     Lease lease = answer(started);
 
     request.cancel(true);
@@ -85,10 +82,9 @@ final class ScopedWorkTest {
         .isSameAs(broken);
     assertThat(
             failure(
-                lock.withLeaseAsync(
-                    lease -> {
-                      throw broken;
-                    })))
+                lock.withLeaseAsync(lease -> {
+                  throw broken;
+                })))
         .isSameAs(broken);
     assertThat(failure(lock.withLeaseAsync(lease -> null))).hasMessageContaining("returned null");
     assertFree();

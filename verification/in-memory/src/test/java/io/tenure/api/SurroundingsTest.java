@@ -76,12 +76,11 @@ final class SurroundingsTest {
     CoordinationClient client =
         replicas.join(failingWith(outage(new IOException("no route"))), builder -> builder);
     client.leaderLatch("x").start();
-    eventually(
-        () ->
-            assertThat(client.health().problems())
-                .first()
-                .asString()
-                .contains("IOException: no route"));
+    eventually(() ->
+        assertThat(client.health().problems())
+            .first()
+            .asString()
+            .contains("IOException: no route"));
   }
 
   @Test

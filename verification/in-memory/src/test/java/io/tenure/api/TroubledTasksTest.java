@@ -37,10 +37,9 @@ final class TroubledTasksTest {
   }
 
   private static void awaitProblem(CoordinationClient replica, String... parts) {
-    eventually(
-        () ->
-            assertThat(replica.health().problems())
-                .anySatisfy(line -> assertThat(line).contains(parts)));
+    eventually(() ->
+        assertThat(replica.health().problems())
+            .anySatisfy(line -> assertThat(line).contains(parts)));
   }
 
   @Test
@@ -100,9 +99,8 @@ final class TroubledTasksTest {
         SingletonTask.startShards(
             replica.leaderLatch("task-" + task), 1 + task % 5, TroubledTasksTest::idle);
       }
-      eventually(
-          () ->
-              assertThat(all.stream().mapToLong(TroubledTasksTest::shardsOf).sum()).isEqualTo(30));
+      eventually(() ->
+          assertThat(all.stream().mapToLong(TroubledTasksTest::shardsOf).sum()).isEqualTo(30));
     }
     eventually(() -> assertThat(all).map(TroubledTasksTest::shardsOf).containsOnly(10L));
   }
@@ -179,10 +177,9 @@ final class TroubledTasksTest {
         replicas.join(
             replicas.store,
             builder ->
-                builder.threadFactory(
-                    work -> {
-                      throw new OutOfMemoryError("unable to create native thread");
-                    }));
+                builder.threadFactory(work -> {
+                  throw new OutOfMemoryError("unable to create native thread");
+                }));
     SingletonTask.start(exhausted.leaderLatch("worker"), lease -> {});
     awaitProblem(exhausted, "'worker' has failed", "unable to create native thread");
   }

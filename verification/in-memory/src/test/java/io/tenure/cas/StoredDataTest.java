@@ -68,14 +68,13 @@ class StoredDataTest extends StoredDataContract {
           .flatMap(key -> Bucket.decode(key, stored(key).value()).rows().stream())
           .filter(row -> !row.name().startsWith(Row.SESSION))
           .sorted(Comparator.comparing(Row::number).thenComparing(Row::name))
-          .map(
-              row ->
-                  new StoredKey(
-                      row.name() + (row.entry().equals(Row.NONE) ? "" : "/" + row.entry()),
-                      Optional.of(row.session()).filter(id -> !id.equals(Row.NONE)),
-                      row.content().getBytes(ISO_8859_1),
-                      row.number(),
-                      row.number()))
+          .map(row ->
+              new StoredKey(
+                  row.name() + (row.entry().equals(Row.NONE) ? "" : "/" + row.entry()),
+                  Optional.of(row.session()).filter(id -> !id.equals(Row.NONE)),
+                  row.content().getBytes(ISO_8859_1),
+                  row.number(),
+                  row.number()))
           .toList();
     }
 

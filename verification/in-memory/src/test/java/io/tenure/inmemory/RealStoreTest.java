@@ -53,11 +53,10 @@ class RealStoreTest {
     List<Thread> deliveredOn = new CopyOnWriteArrayList<>();
     WatchedEntry.of(waiting, own, 0)
         .deleted()
-        .thenRun(
-            () -> {
-              deliveredOn.add(Thread.currentThread());
-              departed.countDown();
-            });
+        .thenRun(() -> {
+          deliveredOn.add(Thread.currentThread());
+          departed.countDown();
+        });
 
     nanos.set(ttl.toNanos());
 
@@ -187,12 +186,11 @@ class RealStoreTest {
     try {
       List<Callable<Integer>> jobs =
           IntStream.range(0, threads)
-              .<Callable<Integer>>mapToObj(
-                  number ->
-                      () -> {
-                        job.run(number);
-                        return number;
-                      })
+              .<Callable<Integer>>mapToObj(number ->
+                  () -> {
+                    job.run(number);
+                    return number;
+                  })
               .toList();
       for (Future<Integer> done : executor.invokeAll(jobs, BOUND_SECONDS, SECONDS)) {
         done.get();

@@ -225,11 +225,10 @@ class WatchTest extends Fixture {
     Entry first = enqueue(a).self();
     WatchedEntry.of(b, first, 0)
         .deleted()
-        .thenRun(
-            () -> {
-              b.enqueue(QUEUE, entry("")).thenRun(() -> order.add("enqueued"));
-              order.add("departed");
-            });
+        .thenRun(() -> {
+          b.enqueue(QUEUE, entry("")).thenRun(() -> order.add("enqueued"));
+          order.add("departed");
+        });
     a.remove(first).thenRun(() -> order.add("removed"));
 
     // "removed" is recorded after remove() has returned.

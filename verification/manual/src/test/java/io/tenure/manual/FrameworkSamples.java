@@ -51,13 +51,12 @@ final class FrameworkSamples {
     try (ChildProgram program =
         start("kotlin", "-cp", "classes:dependency/*", "com.example.TransfersKt")) {
       assertThat(program.exitCode()).isZero();
-      eventually(
-          () ->
-              assertThat(program.output())
-                  .contains(
-                      "the impatient caller got null",
-                      "held during the clean-up: true",
-                      "the next caller got token "));
+      eventually(() ->
+          assertThat(program.output())
+              .contains(
+                  "the impatient caller got null",
+                  "held during the clean-up: true",
+                  "the next caller got token "));
     }
   }
 }

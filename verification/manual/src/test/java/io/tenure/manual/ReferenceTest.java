@@ -170,10 +170,8 @@ final class ReferenceTest {
   private static List<CellWrite> cells(int bytes) {
     int each = 32 * 1024;
     return IntStream.iterate(0, from -> from < bytes, from -> from + each)
-        .mapToObj(
-            from ->
-                CellWrite.put(
-                    "cell" + from, Expected.absent(), new byte[Math.min(each, bytes - from)]))
+        .mapToObj(from ->
+            CellWrite.put("cell" + from, Expected.absent(), new byte[Math.min(each, bytes - from)]))
         .toList();
   }
 

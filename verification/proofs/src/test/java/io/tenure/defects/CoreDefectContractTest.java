@@ -95,14 +95,13 @@ class CoreDefectContractTest {
 
     assertThat(failures)
         .as("failures of %s with the defect %s", test(defect), defect)
-        .anySatisfy(
-            failure -> {
-              assertThat(failure).isInstanceOf(AssertionError.class);
-              // Not of the checks that run after every test.
-              assertThat(failure.getStackTrace())
-                  .extracting(StackTraceElement::getMethodName)
-                  .contains(method);
-            });
+        .anySatisfy(failure -> {
+          assertThat(failure).isInstanceOf(AssertionError.class);
+          // Not of the checks that run after every test.
+          assertThat(failure.getStackTrace())
+              .extracting(StackTraceElement::getMethodName)
+              .contains(method);
+        });
   }
 
   @Test

@@ -40,9 +40,8 @@ class SpecificationPageTest {
   @Test
   void thePageStatesTheExpectationOfEveryConfiguration() throws IOException {
     Map<String, String> results = new HashMap<>();
-    eachModel(
-        (model, section) ->
-            rows(section).forEach(row -> results.put(model + "/" + row.group(1), row.group(3))));
+    eachModel((model, section) ->
+        rows(section).forEach(row -> results.put(model + "/" + row.group(1), row.group(3))));
 
     for (Configuration configuration : Configuration.ALL) {
       String expected =
@@ -106,11 +105,10 @@ class SpecificationPageTest {
     try (Stream<Path> files = Files.walk(Tlc.SPECS)) {
       return files
           .filter(file -> file.toString().endsWith(".cfg"))
-          .map(
-              file ->
-                  file.getParent().getFileName()
-                      + "/"
-                      + file.getFileName().toString().replace(".cfg", ""))
+          .map(file ->
+              file.getParent().getFileName()
+                  + "/"
+                  + file.getFileName().toString().replace(".cfg", ""))
           .collect(Collectors.toSet());
     }
   }

@@ -188,11 +188,10 @@ class FrozenLeaderTest {
         next.setAutoCommit(false);
         guard.admit(frozen, "r", FencingToken.of(0, 1));
         FutureTask<Void> waiting =
-            new FutureTask<>(
-                () -> {
-                  guard.admit(next, "r", FencingToken.of(0, 2));
-                  return null;
-                });
+            new FutureTask<>(() -> {
+              guard.admit(next, "r", FencingToken.of(0, 2));
+              return null;
+            });
         new Thread(waiting).start();
 
         JdbcTemplate operator = new JdbcTemplate(source);

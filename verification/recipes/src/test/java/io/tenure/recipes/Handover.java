@@ -104,11 +104,10 @@ final class Handover implements AutoCloseable {
         freezer.resumed.complete(null);
       }
       threads
-          .submit(
-              () -> {
-                recipe.run(successor, second);
-                return null;
-              })
+          .submit(() -> {
+            recipe.run(successor, second);
+            return null;
+          })
           .get(patience.toSeconds(), TimeUnit.SECONDS);
     } finally {
       freezer.resumed.complete(null);

@@ -52,10 +52,9 @@ class LongJobTest {
 
   @Test
   void anOrderWithoutAPriceFailsAloneAndIsBilledInALaterRun() throws InterruptedException {
-    atThePriceOfOrderTwo(
-        () -> {
-          throw new Recipes.NoPriceException();
-        });
+    atThePriceOfOrderTwo(() -> {
+      throw new Recipes.NoPriceException();
+    });
     billOrders();
     assertThat(invoices()).containsExactly(1L, 3L);
 

@@ -51,13 +51,12 @@ final class Sweeps implements AutoCloseable {
     List<FutureTask<Void>> workers = new ArrayList<>();
     for (Handover handover : handovers) {
       FutureTask<Void> worker =
-          new FutureTask<>(
-              () -> {
-                for (Freeze next = open.poll(); next != null; next = open.poll()) {
-                  results.add(handover.run(recipe, next, Eventually.BOUND));
-                }
-                return null;
-              });
+          new FutureTask<>(() -> {
+            for (Freeze next = open.poll(); next != null; next = open.poll()) {
+              results.add(handover.run(recipe, next, Eventually.BOUND));
+            }
+            return null;
+          });
       workers.add(worker);
       new Thread(worker).start();
     }

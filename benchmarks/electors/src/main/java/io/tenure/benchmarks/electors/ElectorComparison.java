@@ -67,10 +67,9 @@ public final class ElectorComparison {
         .send("GET", "/metrics", "text/plain", "")
         .body()
         .lines()
-        .filter(
-            line ->
-                line.matches(
-                    "apiserver_request_total.*resource=\"leases\".*verb=\"(" + verbs + ")\".*"))
+        .filter(line ->
+            line.matches(
+                "apiserver_request_total.*resource=\"leases\".*verb=\"(" + verbs + ")\".*"))
         .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
         .sum();
   }

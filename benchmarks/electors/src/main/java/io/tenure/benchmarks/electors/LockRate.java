@@ -40,13 +40,12 @@ final class LockRate {
       for (CoordinationClient client : all) {
         DistributedLock lock = client.lock("own-" + loops.size());
         lock.acquire().close();
-        loops.add(
-            () -> {
-              for (int i = 0; i < ACQUISITIONS / clients; i++) {
-                lock.acquire().close();
-              }
-              return true;
-            });
+        loops.add(() -> {
+          for (int i = 0; i < ACQUISITIONS / clients; i++) {
+            lock.acquire().close();
+          }
+          return true;
+        });
       }
       long begunNanos = System.nanoTime();
       for (Future<Boolean> loop : threads.invokeAll(loops)) {

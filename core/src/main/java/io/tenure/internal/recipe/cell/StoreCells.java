@@ -79,26 +79,25 @@ public final class StoreCells implements Cells {
   public CompletableFuture<Optional<Versioned>> read(String key) {
     String path = context.names.cell(key);
     CompletableFuture<Optional<Versioned>> result = new CompletableFuture<>();
-    context.lane.execute(
-        () -> {
-          if (context.resources.isClosed() && !readsWhileClosing()) {
-            result.completeExceptionally(Failures.closed("read of cell '" + key + "'"));
-            return;
-          }
-          long sentAtNanos = context.ticker.read();
-          context.calls.call(
-              () -> context.store.get(path),
-              cell -> {
-                context.coldStart.end();
-                result.complete(cell);
-              },
-              e ->
-                  result.completeExceptionally(
-                      Failures.of(
-                          "read of cell '" + key + "'",
-                          e,
-                          context.coldStart.hintIfTimedOut(sentAtNanos))));
-        });
+    context.lane.execute(() -> {
+      if (context.resources.isClosed() && !readsWhileClosing()) {
+        result.completeExceptionally(Failures.closed("read of cell '" + key + "'"));
+        return;
+      }
+      long sentAtNanos = context.ticker.read();
+      context.calls.call(
+          () -> context.store.get(path),
+          cell -> {
+            context.coldStart.end();
+            result.complete(cell);
+          },
+          e ->
+              result.completeExceptionally(
+                  Failures.of(
+                      "read of cell '" + key + "'",
+                      e,
+                      context.coldStart.hintIfTimedOut(sentAtNanos))));
+    });
     return result;
   }
 

@@ -131,17 +131,16 @@ final class LeadershipFutures {
       throw new IllegalStateException(what + ": the latch must be started first");
     }
     CompletableFuture<Lease> future = new CompletableFuture<>();
-    context.lane.execute(
-        () -> {
-          Optional<Lease> lease = present.get();
-          if (closed) {
-            future.completeExceptionally(Failures.closedLatch(what));
-          } else if (lease.isPresent()) {
-            future.complete(lease.get());
-          } else {
-            waiting.add(future);
-          }
-        });
+    context.lane.execute(() -> {
+      Optional<Lease> lease = present.get();
+      if (closed) {
+        future.completeExceptionally(Failures.closedLatch(what));
+      } else if (lease.isPresent()) {
+        future.complete(lease.get());
+      } else {
+        waiting.add(future);
+      }
+    });
     return future;
   }
 

@@ -39,9 +39,8 @@ public interface OtherWork extends TermListener {
     /** Returns whether the client has an open latch in this election that is no stand-in. */
     public boolean isUsed(String election) {
       return context.resources.latches().stream()
-          .anyMatch(
-              it ->
-                  it.name().equals(election) && it instanceof QueuedLatch own && own.isInOwnUse());
+          .anyMatch(it ->
+              it.name().equals(election) && it instanceof QueuedLatch own && own.isInOwnUse());
     }
 
     public void add(QueuedLatch standIn) {

@@ -72,10 +72,9 @@ public final class DrainBudget {
   private void releaseBeforeTimeout(Lease lease, long reserveNanos) {
     latch
         .drainBegunAtNanos()
-        .ifPresent(
-            begunAtNanos -> {
-              long leftNanos = latch.drainBoundNanos() - (nowNanos() - begunAtNanos);
-              context.after(Math.max(0, leftNanos - reserveNanos), lease::releaseAsync);
-            });
+        .ifPresent(begunAtNanos -> {
+          long leftNanos = latch.drainBoundNanos() - (nowNanos() - begunAtNanos);
+          context.after(Math.max(0, leftNanos - reserveNanos), lease::releaseAsync);
+        });
   }
 }

@@ -63,13 +63,12 @@ final class AsyncAcquire<T> {
             context.dispatcher.execute(WHERE, () -> deliver(lease.get(), timeout));
           }
         });
-    context.lane.execute(
-        () -> {
-          if (!result.isDone()) {
-            call = next;
-            next.begin();
-          }
-        });
+    context.lane.execute(() -> {
+      if (!result.isDone()) {
+        call = next;
+        next.begin();
+      }
+    });
   }
 
   /**

@@ -98,18 +98,17 @@ abstract sealed class LockCall implements Contender.Listener permits AcquireCall
 
   private void timeOutAfterQuarantine(long nanos) {
     int mine = timers;
-    context.afterQuarantine(
-        since -> {
-          long leftNanos = since.map(it -> nanos - it.toNanos()).orElse(0L);
-          if (!isCurrent(mine)) {
-            return;
-          }
-          if (leftNanos > 0) {
-            timeOutAfter(leftNanos, nanos);
-          } else {
-            timeOut();
-          }
-        });
+    context.afterQuarantine(since -> {
+      long leftNanos = since.map(it -> nanos - it.toNanos()).orElse(0L);
+      if (!isCurrent(mine)) {
+        return;
+      }
+      if (leftNanos > 0) {
+        timeOutAfter(leftNanos, nanos);
+      } else {
+        timeOut();
+      }
+    });
   }
 
   /** Replaces the timer with one that also fires during a quarantine. */

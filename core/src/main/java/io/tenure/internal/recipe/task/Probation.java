@@ -54,15 +54,14 @@ final class Probation {
     Set<Long> later = members.stream().filter(member -> member > own).collect(toSet());
     later.forEach(member -> joinedAtNanos.putIfAbsent(member, nowNanos));
     Map<Long, Long> young = new HashMap<>();
-    joinedAtNanos.forEach(
-        (member, atNanos) -> {
-          long leftNanos = youngNanos - (nowNanos - atNanos);
-          if (leftNanos > 0 && later.contains(member)) {
-            young.put(member, leftNanos);
-          } else if (leftNanos > 0 && member > own) {
-            vanishedAtNanos.put(member, nowNanos);
-          }
-        });
+    joinedAtNanos.forEach((member, atNanos) -> {
+      long leftNanos = youngNanos - (nowNanos - atNanos);
+      if (leftNanos > 0 && later.contains(member)) {
+        young.put(member, leftNanos);
+      } else if (leftNanos > 0 && member > own) {
+        vanishedAtNanos.put(member, nowNanos);
+      }
+    });
     joinedAtNanos.keySet().retainAll(later);
     vanishedAtNanos.values().removeIf(atNanos -> nowNanos - atNanos >= MEMORY_NANOS);
     young.keySet().removeIf(member -> vanishedAtNanos.headMap(member).size() < LOOP_LENGTH);

@@ -76,12 +76,11 @@ record ShardTable(List<Long> owners) {
       }
       missing.put(i, size - share.size());
     }
-    missing.forEach(
-        (i, count) -> {
-          for (int n = 0; n < count; n++) {
-            shares.get(i).add(free.remove());
-          }
-        });
+    missing.forEach((i, count) -> {
+      for (int n = 0; n < count; n++) {
+        shares.get(i).add(free.remove());
+      }
+    });
     Long[] next = new Long[owners.size()];
     owned.forEach((member, share) -> share.forEach(shard -> next[shard] = member));
     return new ShardTable(List.of(next));
@@ -115,9 +114,8 @@ record ShardTable(List<Long> owners) {
       return Optional.of(
           new ShardTable(
               IntStream.range(0, shards)
-                  .map(
-                      shard ->
-                          Integer.parseInt(parts[1].substring(2 * shard, 2 * shard + 2), RADIX))
+                  .map(shard ->
+                      Integer.parseInt(parts[1].substring(2 * shard, 2 * shard + 2), RADIX))
                   .mapToObj(members::get)
                   .toList()));
     } catch (NumberFormatException | IndexOutOfBoundsException e) {

@@ -19,10 +19,9 @@ class DrainTest {
 
   private final Stage stage = new Stage();
   private final HeldLease lease =
-      stage.lease(
-          (ended, loss) -> {
-            throw new AssertionError("a drain ends no lease");
-          });
+      stage.lease((ended, loss) -> {
+        throw new AssertionError("a drain ends no lease");
+      });
 
   /** Drains when the test says so. */
   private static final class Follower implements TermListener {
@@ -59,10 +58,8 @@ class DrainTest {
 
   private CompletableFuture<Void> drain(TermListener... listeners) {
     CompletableFuture<CompletableFuture<Void>> begun = new CompletableFuture<>();
-    stage.context.lane.execute(
-        () ->
-            begun.complete(
-                new Drain(stage.context, lease, List.of(listeners), BOUND_NANOS).drained()));
+    stage.context.lane.execute(() ->
+        begun.complete(new Drain(stage.context, lease, List.of(listeners), BOUND_NANOS).drained()));
     return begun.join();
   }
 
@@ -147,11 +144,10 @@ class DrainTest {
     CompletableFuture<Void> drained = drain(listener);
     AtomicBoolean doneInItsCall = new AtomicBoolean();
 
-    stage.context.lane.execute(
-        () -> {
-          listener.done.complete(null);
-          doneInItsCall.set(drained.isDone());
-        });
+    stage.context.lane.execute(() -> {
+      listener.done.complete(null);
+      doneInItsCall.set(drained.isDone());
+    });
 
     assertThat(doneInItsCall).isFalse();
     assertThat(drained).isCompleted();

@@ -23,11 +23,10 @@ class FitnessTest {
   private LeaderLatch start(IntSupplier function) {
     return client
         .leaderLatch("e")
-        .fitness(
-            () -> {
-              calls++;
-              return function.getAsInt();
-            })
+        .fitness(() -> {
+          calls++;
+          return function.getAsInt();
+        })
         .start();
   }
 
@@ -60,13 +59,12 @@ class FitnessTest {
 
   @Test
   void aCallThatTakesATtlIsReportedEvenAfterAnException() {
-    start(
-        () -> {
-          if (calls <= 3) {
-            script.time.pass(calls == 2 ? Duration.ZERO : ScriptedStore.TTL);
-          }
-          return Integer.parseInt("down");
-        });
+    start(() -> {
+      if (calls <= 3) {
+        script.time.pass(calls == 2 ? Duration.ZERO : ScriptedStore.TTL);
+      }
+      return Integer.parseInt("down");
+    });
 
     script.time.pass(LONG.multipliedBy(2));
 

@@ -279,12 +279,11 @@ class BarredKeysTest extends KeysFixture {
     keyed("one");
     getStuckAt(1);
     var quick = function;
-    afterTheResignation(
-        () -> {
-          function = quick;
-          turns.sleep(SECOND.multipliedBy(takeoverSeconds));
-          return table;
-        });
+    afterTheResignation(() -> {
+      function = quick;
+      turns.sleep(SECOND.multipliedBy(takeoverSeconds));
+      return table;
+    });
   }
 
   @ParameterizedTest

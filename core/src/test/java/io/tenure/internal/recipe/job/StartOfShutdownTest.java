@@ -32,13 +32,12 @@ class StartOfShutdownTest extends KeysFixture {
     Lease lease = client.latches().get(0).lease().orElseThrow();
     QueueContext context = ((HeldLease) lease).context;
 
-    context.lane.execute(
-        () -> {
-          mayRead.complete(null);
-          turns.settle();
-          context.lane.execute(turns::settle);
-          context.resources.beginShutdown();
-        });
+    context.lane.execute(() -> {
+      mayRead.complete(null);
+      turns.settle();
+      context.lane.execute(turns::settle);
+      context.resources.beginShutdown();
+    });
 
     assertThat(events(CoordinationEvent.TaskFailed.class)).isEmpty();
     assertThat(lease.isHeld()).isFalse();

@@ -54,11 +54,10 @@ class WindDownTest extends SpreadFixture {
   @Test
   void anAttemptThatThrowsIsStillReportedAsAFailure() throws Exception {
     SingletonTask job =
-        leadWith(
-            (lease, due) -> {
-              turns.sleep(MINUTE.multipliedBy(2));
-              FAIL.run(lease, due);
-            });
+        leadWith((lease, due) -> {
+          turns.sleep(MINUTE.multipliedBy(2));
+          FAIL.run(lease, due);
+        });
     ScheduledWork.closeWhenIdle(job);
 
     assertThat(leaderAt(3)).isEqualTo("standby");

@@ -34,11 +34,10 @@ class ClosingWithHoldersTest {
 
   private void beginClosing() {
     turns
-        .newThread(
-            () -> {
-              client.close();
-              closed.complete(true);
-            })
+        .newThread(() -> {
+          client.close();
+          closed.complete(true);
+        })
         .start();
     turns.settle();
   }

@@ -159,15 +159,14 @@ public class LockCallTest {
   }
 
   private String logOfTimedCall(int entry) {
-    return logOf(
-        () -> {
-          CompletableFuture<Optional<Lease>> result = lock.tryAcquireAsync(TIMEOUT);
-          store.enqueued(entry, 7, 91);
-          script.time.pass(TIMEOUT);
-          script.callUsers();
-          assertThat(Script.now(result)).isEmpty();
-          store.take("remove " + entry).complete(true);
-        });
+    return logOf(() -> {
+      CompletableFuture<Optional<Lease>> result = lock.tryAcquireAsync(TIMEOUT);
+      store.enqueued(entry, 7, 91);
+      script.time.pass(TIMEOUT);
+      script.callUsers();
+      assertThat(Script.now(result)).isEmpty();
+      store.take("remove " + entry).complete(true);
+    });
   }
 
   public static String logOf(Runnable calls) {

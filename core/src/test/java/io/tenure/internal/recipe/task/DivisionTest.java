@@ -387,11 +387,10 @@ class DivisionTest extends TaskFixture {
     QueueContext context = latch.context();
     List<SingletonTask> started = new ArrayList<>();
 
-    context.lane.execute(
-        () -> {
-          context.lane.execute(context.resources::beginShutdown);
-          started.add(SingletonTask.startShards(latch, 2, (lease, shard) -> work(2)));
-        });
+    context.lane.execute(() -> {
+      context.lane.execute(context.resources::beginShutdown);
+      started.add(SingletonTask.startShards(latch, 2, (lease, shard) -> work(2)));
+    });
 
     assertThat(started.get(0).awaitCompletion(SECOND)).isTrue();
     assertThat(store.entries()).isEmpty();

@@ -117,12 +117,11 @@ class StepsTest extends TaskFixture {
 
   @Test
   void aStepBeginsWithoutTheInterruptFlagOfTheLastOne() {
-    start(
-        lease -> {
-          log.add("flag " + Thread.currentThread().isInterrupted());
-          Thread.currentThread().interrupt();
-          return SECOND;
-        });
+    start(lease -> {
+      log.add("flag " + Thread.currentThread().isInterrupted());
+      Thread.currentThread().interrupt();
+      return SECOND;
+    });
     turns.pass(SECOND);
 
     assertThat(log).containsExactly("flag false", "flag false");
@@ -161,11 +160,10 @@ class StepsTest extends TaskFixture {
 
   @Test
   void itEndsItsTermEvenIfItReturnsNormally() {
-    start(
-        lease -> {
-          turns.hang(MINUTE.plus(SECOND));
-          return Duration.ZERO;
-        });
+    start(lease -> {
+      turns.hang(MINUTE.plus(SECOND));
+      return Duration.ZERO;
+    });
     turns.pass(MINUTE.multipliedBy(2));
 
     assertThat(leases).hasSize(2).doesNotHaveDuplicates();
@@ -175,11 +173,10 @@ class StepsTest extends TaskFixture {
 
   @Test
   void aStepThatIgnoresItsInterruptIsReplacedAfterTwoDrainTimes() {
-    start(
-        lease -> {
-          turns.hang(TTL);
-          return DAY;
-        });
+    start(lease -> {
+      turns.hang(TTL);
+      return DAY;
+    });
     startStandby();
     turns.pass(MINUTE.multipliedBy(2));
 
@@ -189,11 +186,10 @@ class StepsTest extends TaskFixture {
 
   @Test
   void theLimitOfAStepThatHasLostItsLeaseReportsNothing() {
-    start(
-        lease -> {
-          turns.hang(MINUTE.multipliedBy(2));
-          return DAY;
-        });
+    start(lease -> {
+      turns.hang(MINUTE.multipliedBy(2));
+      return DAY;
+    });
     startStandby();
     store.endSessionAt(0);
     turns.pass(MINUTE.multipliedBy(3));
@@ -273,11 +269,10 @@ class StepsTest extends TaskFixture {
 
   @Test
   void aBusyLaneOnlyDelaysTheNextStep() {
-    start(
-        lease -> {
-          turns.await(isLaneBusy);
-          return leases.size() == 1 ? Duration.ZERO : DAY;
-        });
+    start(lease -> {
+      turns.await(isLaneBusy);
+      return leases.size() == 1 ? Duration.ZERO : DAY;
+    });
 
     runBesideABusyLane();
 
@@ -297,38 +292,35 @@ class StepsTest extends TaskFixture {
   private void runBesideABusyLane() {
     turns.settle();
     Lane lane = ((QueuedLatch) latch).context().lane;
-    lane.execute(
-        () -> {
-          isLaneBusy.complete(null);
-          turns.pass(Duration.ZERO);
-          turns.pass(Duration.ZERO);
-          lane.execute(() -> turns.pass(Duration.ZERO));
-        });
+    lane.execute(() -> {
+      isLaneBusy.complete(null);
+      turns.pass(Duration.ZERO);
+      turns.pass(Duration.ZERO);
+      lane.execute(() -> turns.pass(Duration.ZERO));
+    });
     turns.pass(MINUTE);
   }
 
   @Test
   void aStepThatClosesItsClientHasBegunTheShutdownWhenThatCallReturns() {
-    start(
-        lease -> {
-          client.close();
-          log.add(client.health().status().name());
-          return DAY;
-        });
+    start(lease -> {
+      client.close();
+      log.add(client.health().status().name());
+      return DAY;
+    });
 
     assertThat(log).containsExactly("CLOSED");
   }
 
   @Test
   void aStepThatThrowsJustAfterItsLimitIsNotReportedTwice() {
-    start(
-        lease -> {
-          if (leases.size() > 1) {
-            return DAY;
-          }
-          turns.await(isLaneBusy);
-          throw new IOException("too late");
-        });
+    start(lease -> {
+      if (leases.size() > 1) {
+        return DAY;
+      }
+      turns.await(isLaneBusy);
+      throw new IOException("too late");
+    });
     // The lane has decided that the step is late, and is held up while it reads the step's stack.
     turns.onStackTrace =
         () -> {

@@ -52,20 +52,18 @@ class BackOffice {
   @EventListener
   void recordReports(ApplicationStartedEvent started) {
     CoordinationClient client = started.getApplicationContext().getBean(CoordinationClient.class);
-    client.onEvent(
-        event -> {
-          if (event instanceof CoordinationEvent.RunsMissed missed) {
-            missed.missed().forEach(due -> Ledger.printDue(missed.name(), due));
-          } else if (event instanceof CoordinationEvent.RunSkipped skipped) {
-            Ledger.printDue(skipped.name(), skipped.due());
-          }
-        });
-    client.onJobEvent(
-        event -> {
-          if (event instanceof JobEvent.RunsDropped dropped) {
-            dropped.dropped().forEach(due -> Ledger.printDue(dropped.name(), due));
-          }
-        });
+    client.onEvent(event -> {
+      if (event instanceof CoordinationEvent.RunsMissed missed) {
+        missed.missed().forEach(due -> Ledger.printDue(missed.name(), due));
+      } else if (event instanceof CoordinationEvent.RunSkipped skipped) {
+        Ledger.printDue(skipped.name(), skipped.due());
+      }
+    });
+    client.onJobEvent(event -> {
+      if (event instanceof JobEvent.RunsDropped dropped) {
+        dropped.dropped().forEach(due -> Ledger.printDue(dropped.name(), due));
+      }
+    });
   }
 
   @PreDestroy

@@ -66,21 +66,19 @@ final class Ledger {
 
   private static List<Mark> marks(Bank.Process replica, String name) {
     return lines(replica, BODY, name)
-        .map(
-            line ->
-                new Mark(replica, line.group(2).equals("begins"), Long.parseLong(line.group(3))))
+        .map(line ->
+            new Mark(replica, line.group(2).equals("begins"), Long.parseLong(line.group(3))))
         .toList();
   }
 
   void assertNoOverlap(String name) {
     List<Mark> all = new ArrayList<>();
     replicas.forEach(replica -> all.addAll(marks(replica, name)));
-    killedAtNanos.forEach(
-        (replica, atNanos) -> {
-          if (isRunning(replica, name)) {
-            all.add(new Mark(replica, false, atNanos));
-          }
-        });
+    killedAtNanos.forEach((replica, atNanos) -> {
+      if (isRunning(replica, name)) {
+        all.add(new Mark(replica, false, atNanos));
+      }
+    });
     all.sort(comparingLong(Mark::atNanos));
     assertThat(all).as("the bodies under '%s'", name).isNotEmpty();
     for (int i = 1; i < all.size(); i++) {

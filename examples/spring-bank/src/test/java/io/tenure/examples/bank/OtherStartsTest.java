@@ -27,10 +27,9 @@ class OtherStartsTest {
           .containsOnly(200);
       assertThat(bank.debited().get(0)).isEqualTo(Bank.CUSTOMERS);
       long total = bank.jdbc.queryForObject("SELECT sum(balance) FROM account", Long.class);
-      eventually(
-          () ->
-              assertThat(bank.jdbc.queryForList("SELECT total FROM daily_total", Long.class))
-                  .contains(total));
+      eventually(() ->
+          assertThat(bank.jdbc.queryForList("SELECT total FROM daily_total", Long.class))
+              .contains(total));
     }
   }
 }

@@ -56,10 +56,9 @@ class TwoReplicasTest {
       assertThat(bank.debited().get(2)).isEqualTo(2 + Bank.CUSTOMERS);
 
       long total = bank.jdbc.queryForObject("SELECT sum(balance) FROM account", Long.class);
-      eventually(
-          () ->
-              assertThat(bank.jdbc.queryForList("SELECT total FROM daily_total", Long.class))
-                  .contains(total));
+      eventually(() ->
+          assertThat(bank.jdbc.queryForList("SELECT total FROM daily_total", Long.class))
+              .contains(total));
     }
   }
 }

@@ -133,105 +133,94 @@ class HeldReferencesTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aListShowsThePreviousHoldersChildrenAndTakesNewOnes(boolean isLoaded) {
-    withCart(
-        cart -> {
-          List<Item> items = cart.items;
-          if (isLoaded) {
-            Hibernate.initialize(items);
-          }
-          CompletableFuture.runAsync(
-                  () ->
-                      withCart(
-                          other -> {
-                            other.items.removeIf(item -> item.id == 2);
-                            other.items.add(item(other, 3));
-                          }))
-              .join();
-          carts.locked(
-              () -> {
-                assertThat(Hibernate.isInitialized(cart.items)).isEqualTo(isLoaded);
-                assertThat(items).extracting(item -> item.id).containsOnly(1L, 3L);
-                items.add(item(cart, 4));
-              });
-          items.add(item(cart, 5));
-          items.removeIf(item -> item.id == 3);
-        });
+    withCart(cart -> {
+      List<Item> items = cart.items;
+      if (isLoaded) {
+        Hibernate.initialize(items);
+      }
+      CompletableFuture.runAsync(() ->
+              withCart(other -> {
+                other.items.removeIf(item -> item.id == 2);
+                other.items.add(item(other, 3));
+              }))
+          .join();
+      carts.locked(() -> {
+        assertThat(Hibernate.isInitialized(cart.items)).isEqualTo(isLoaded);
+        assertThat(items).extracting(item -> item.id).containsOnly(1L, 3L);
+        items.add(item(cart, 4));
+      });
+      items.add(item(cart, 5));
+      items.removeIf(item -> item.id == 3);
+    });
     assertThat(itemIds()).containsOnly(1, 4, 5);
   }
 
   @Test
   void aChangedListDoesNotInsertADeletedChildAgain() {
-    withCart(
-        cart -> {
-          Hibernate.initialize(cart.items);
-          cart.items.add(item(cart, 3));
-          CompletableFuture.runAsync(() -> jdbc.execute("DELETE FROM item WHERE id = 2")).join();
-          carts.locked(() -> {});
-        });
+    withCart(cart -> {
+      Hibernate.initialize(cart.items);
+      cart.items.add(item(cart, 3));
+      CompletableFuture.runAsync(() -> jdbc.execute("DELETE FROM item WHERE id = 2")).join();
+      carts.locked(() -> {});
+    });
     assertThat(itemIds()).containsOnly(1, 3);
   }
 
   @Test
   void anIteratorSurvivesLockedCalls() {
-    withCart(
-        cart -> {
-          for (Iterator<Item> items = cart.items.iterator(); items.hasNext(); ) {
-            carts.locked(items.next()::add);
-            items.remove();
-            entities.flush();
-          }
-        });
+    withCart(cart -> {
+      for (Iterator<Item> items = cart.items.iterator(); items.hasNext(); ) {
+        carts.locked(items.next()::add);
+        items.remove();
+        entities.flush();
+      }
+    });
     assertThat(itemIds()).isEmpty();
   }
 
   @Test
   void embeddablesViewsAndChildrenStayTracked() {
-    withCustomer(
-        customer -> {
-          Address address = customer.address;
-          Set<String> phones = address.phones;
-          Hibernate.initialize(phones);
-          Set<String> reasons = customer.points.keySet();
-          Wish wish = customer.wishes.get(1);
-          Note note = customer.notes.iterator().next();
-          byte[] flags = customer.flags;
-          asPreviousHolder(
-              other -> {
-                other.address.city = "Rome";
-                other.address.phones.add("1");
-                other.points.put("new", 2);
-                other.wishes.add(new Wish());
-                other.notes.add(new Note());
-              });
-          carts.locked(
-              () -> {
-                address.street = "New in " + address.city;
-                phones.add("2");
-                reasons.remove("old");
-                wish.quantity = 5;
-                note.stars = 3;
-                flags[0] = 1;
-              });
-        });
-    withCustomer(
-        customer -> {
-          assertThat(customer.address.street).isEqualTo("New in Rome");
-          assertThat(customer.address.phones).containsOnly("1", "2");
-          assertThat(customer.points).containsOnlyKeys("new");
-          assertThat(customer.wishes).extracting(wish -> wish.quantity).containsExactly(0, 5, 0);
-          assertThat(customer.notes).extracting(note -> note.stars).containsOnly(0, 3);
-          assertThat(customer.flags).containsExactly(1, 0);
-        });
+    withCustomer(customer -> {
+      Address address = customer.address;
+      Set<String> phones = address.phones;
+      Hibernate.initialize(phones);
+      Set<String> reasons = customer.points.keySet();
+      Wish wish = customer.wishes.get(1);
+      Note note = customer.notes.iterator().next();
+      byte[] flags = customer.flags;
+      asPreviousHolder(other -> {
+        other.address.city = "Rome";
+        other.address.phones.add("1");
+        other.points.put("new", 2);
+        other.wishes.add(new Wish());
+        other.notes.add(new Note());
+      });
+      carts.locked(() -> {
+        address.street = "New in " + address.city;
+        phones.add("2");
+        reasons.remove("old");
+        wish.quantity = 5;
+        note.stars = 3;
+        flags[0] = 1;
+      });
+    });
+    withCustomer(customer -> {
+      assertThat(customer.address.street).isEqualTo("New in Rome");
+      assertThat(customer.address.phones).containsOnly("1", "2");
+      assertThat(customer.points).containsOnlyKeys("new");
+      assertThat(customer.wishes).extracting(wish -> wish.quantity).containsExactly(0, 5, 0);
+      assertThat(customer.notes).extracting(note -> note.stars).containsOnly(0, 3);
+      assertThat(customer.flags).containsExactly(1, 0);
+    });
   }
 
   @Test
   void aSharedImmutableEmbeddableIsReplacedAndNotOverwritten() {
-    withCustomer(
-        customer -> {
-          customer.credit = Credit.NONE;
-          asPreviousHolder(other -> other.credit.cents = 7);
-          carts.locked(() -> assertThat(customer.credit.cents).isEqualTo(7));
-        });
+    withCustomer(customer -> {
+      customer.credit = Credit.NONE;
+      asPreviousHolder(other -> other.credit.cents = 7);
+      carts.locked(() -> assertThat(customer.credit.cents).isEqualTo(7));
+    });
     assertThat(Credit.NONE.cents).isZero();
   }
 
@@ -239,11 +228,10 @@ class HeldReferencesTest {
   void theUnflushedCollectionsOfAnInsertedEntitySurvive() {
     Customer customer = new Customer();
     customer.points.put("welcome", 1);
-    transaction.executeWithoutResult(
-        status -> {
-          entities.persist(customer);
-          carts.locked(() -> {});
-        });
+    transaction.executeWithoutResult(status -> {
+      entities.persist(customer);
+      carts.locked(() -> {});
+    });
     id = customer.id;
     withCustomer(stored -> assertThat(stored.points).containsOnlyKeys("welcome"));
   }

@@ -123,46 +123,41 @@ class LoadedEntitiesTest {
 
   @Test
   void fieldsAndCollectionsAreRefreshedAndDeletedEntitiesAreGone() {
-    withCart(
-        cart -> {
-          assertThat(cart.items).hasSize(2);
-          asPreviousHolder(
-              "UPDATE cart SET total = 5; UPDATE item SET amount = 7; DELETE FROM item WHERE id = 2");
-          carts.locked(
-              () -> {
-                assertThat(entities.find(Cart.class, 1)).isSameAs(cart);
-                assertThat(cart.items).extracting(item -> item.amount).containsExactly(7);
-                assertThat(entities.find(Item.class, 2)).isNull();
-                cart.total++;
-              });
-        });
+    withCart(cart -> {
+      assertThat(cart.items).hasSize(2);
+      asPreviousHolder(
+          "UPDATE cart SET total = 5; UPDATE item SET amount = 7; DELETE FROM item WHERE id = 2");
+      carts.locked(() -> {
+        assertThat(entities.find(Cart.class, 1)).isSameAs(cart);
+        assertThat(cart.items).extracting(item -> item.amount).containsExactly(7);
+        assertThat(entities.find(Item.class, 2)).isNull();
+        cart.total++;
+      });
+    });
     assertThat(number("SELECT total FROM cart")).isEqualTo(6);
   }
 
   @Test
   void aChangeIsNeitherFlushedNorLost() {
-    withCart(
-        cart -> {
-          cart.total = 9;
-          Item other = entities.find(Item.class, 2);
-          asPreviousHolder("UPDATE item SET amount = 7");
-          carts.locked(
-              () -> {
-                assertThat(number("SELECT total FROM cart")).isZero();
-                assertThat(other.amount).isEqualTo(7);
-              });
-        });
+    withCart(cart -> {
+      cart.total = 9;
+      Item other = entities.find(Item.class, 2);
+      asPreviousHolder("UPDATE item SET amount = 7");
+      carts.locked(() -> {
+        assertThat(number("SELECT total FROM cart")).isZero();
+        assertThat(other.amount).isEqualTo(7);
+      });
+    });
     assertThat(number("SELECT total FROM cart")).isEqualTo(9);
   }
 
   @Test
   void aParentIsRefreshedWithoutItsChangedChild() {
-    withCart(
-        cart -> {
-          entities.find(Item.class, 1).amount = 9;
-          asPreviousHolder("UPDATE cart SET total = 5");
-          carts.locked(() -> assertThat(cart.total).isEqualTo(5));
-        });
+    withCart(cart -> {
+      entities.find(Item.class, 1).amount = 9;
+      asPreviousHolder("UPDATE cart SET total = 5");
+      carts.locked(() -> assertThat(cart.total).isEqualTo(5));
+    });
     assertThat(number("SELECT amount FROM item WHERE id = 1")).isEqualTo(9);
   }
 
@@ -176,32 +171,29 @@ class LoadedEntitiesTest {
 
   @Test
   void aProxyIsRefreshedAndAReadOnlyEntityStaysSo() {
-    withCart(
-        cart -> {
-          entities.unwrap(Session.class).setReadOnly(cart, true);
-          Item proxy = entities.getReference(Item.class, 1);
-          assertThat(proxy.amount()).isOne();
-          asPreviousHolder("UPDATE cart SET total = 5; UPDATE item SET amount = 7");
-          carts.locked(
-              () -> {
-                assertThat(proxy.amount()).isEqualTo(7);
-                assertThat(cart.total++).isEqualTo(5);
-                proxy.add();
-                entities.find(Item.class, 1).add();
-              });
-        });
+    withCart(cart -> {
+      entities.unwrap(Session.class).setReadOnly(cart, true);
+      Item proxy = entities.getReference(Item.class, 1);
+      assertThat(proxy.amount()).isOne();
+      asPreviousHolder("UPDATE cart SET total = 5; UPDATE item SET amount = 7");
+      carts.locked(() -> {
+        assertThat(proxy.amount()).isEqualTo(7);
+        assertThat(cart.total++).isEqualTo(5);
+        proxy.add();
+        entities.find(Item.class, 1).add();
+      });
+    });
     assertThat(number("SELECT total FROM cart")).isEqualTo(5);
     assertThat(number("SELECT amount FROM item WHERE id = 1")).isEqualTo(9);
   }
 
   @Test
   void aVersionedEntityCanBeUpdatedAfterThePreviousHolder() {
-    withCart(
-        cart -> {
-          Item item = entities.find(Item.class, 1);
-          asPreviousHolder("UPDATE item SET amount = 7, version = version + 1");
-          carts.locked(item::add);
-        });
+    withCart(cart -> {
+      Item item = entities.find(Item.class, 1);
+      asPreviousHolder("UPDATE item SET amount = 7, version = version + 1");
+      carts.locked(item::add);
+    });
     assertThat(number("SELECT amount FROM item WHERE id = 1")).isEqualTo(8);
   }
 
@@ -227,29 +219,26 @@ class LoadedEntitiesTest {
 
   @Test
   void newAndRemovedEntitiesStaySo() {
-    withCart(
-        cart -> {
-          Item added = new Item();
-          added.id = 3;
-          entities.persist(added);
-          entities.remove(entities.find(Item.class, 1));
-          carts.locked(() -> {});
-        });
+    withCart(cart -> {
+      Item added = new Item();
+      added.id = 3;
+      entities.persist(added);
+      entities.remove(entities.find(Item.class, 1));
+      carts.locked(() -> {});
+    });
     assertThat(jdbc.queryForList("SELECT id FROM item", Integer.class)).containsOnly(2, 3);
   }
 
   @Test
   void aHeldLockRefreshesAgainOnlyAfterItsFirstGuard() {
-    withCart(
-        cart ->
-            carts.locked(
-                () -> {
-                  asPreviousHolder("UPDATE cart SET total = 1");
-                  carts.locked(() -> assertThat(cart.total).isZero());
-                  carts.fenced(() -> assertThat(cart.total).isOne());
-                  asPreviousHolder("UPDATE cart SET total = 2");
-                  carts.fenced(() -> assertThat(cart.total).isOne());
-                }));
+    withCart(cart ->
+        carts.locked(() -> {
+          asPreviousHolder("UPDATE cart SET total = 1");
+          carts.locked(() -> assertThat(cart.total).isZero());
+          carts.fenced(() -> assertThat(cart.total).isOne());
+          asPreviousHolder("UPDATE cart SET total = 2");
+          carts.fenced(() -> assertThat(cart.total).isOne());
+        }));
   }
 
   @Test

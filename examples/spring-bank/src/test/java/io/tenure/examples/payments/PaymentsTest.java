@@ -109,9 +109,8 @@ class PaymentsTest {
     return jdbc
         .queryForList("SELECT tablename FROM pg_tables WHERE tablename ~ '^tenure_'", String.class)
         .stream()
-        .flatMap(
-            table ->
-                jdbc.queryForList("SELECT t::text FROM " + table + " t", String.class).stream())
+        .flatMap(table ->
+            jdbc.queryForList("SELECT t::text FROM " + table + " t", String.class).stream())
         .filter(row -> row.contains("orders"))
         .toList();
   }

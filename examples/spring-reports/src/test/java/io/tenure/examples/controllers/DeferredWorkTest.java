@@ -36,10 +36,9 @@ class DeferredWorkTest {
         .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
         .withPropertyValues("tenure.store=memory:")
         .withBean(controller)
-        .run(
-            context ->
-                assertThat(context)
-                    .getFailure()
-                    .hasMessageContainingAll("importFile()", "must return a CompletableFuture"));
+        .run(context ->
+            assertThat(context)
+                .getFailure()
+                .hasMessageContainingAll("importFile()", "must return a CompletableFuture"));
   }
 }

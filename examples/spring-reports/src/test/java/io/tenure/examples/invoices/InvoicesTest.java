@@ -58,20 +58,18 @@ class InvoicesTest {
     send("PUT", "/tenants/rare", "0 0 0 29 2 MON");
     send("PUT", "/tenants/typo", "every day");
     eventually(() -> assertThat(billed()).containsExactly("acme"));
-    eventually(
-        () ->
-            assertThat(send("GET", "/actuator/tenure/show?job=invoices", "").body())
-                .contains("\"failingKeys\":[\"typo\"]"));
+    eventually(() ->
+        assertThat(send("GET", "/actuator/tenure/show?job=invoices", "").body())
+            .contains("\"failingKeys\":[\"typo\"]"));
 
     String again = "{\"job\":\"invoices\",\"key\":\"rare\",\"due\":\"2020-01-01T00:00:00Z\"}";
     assertThat(send("POST", "/actuator/tenure/run", again).statusCode()).isEqualTo(200);
     eventually(() -> assertThat(billed()).contains("rare"));
 
     send("DELETE", "/tenants/acme", "");
-    eventually(
-        () ->
-            assertThat(send("GET", "/actuator/tenure/show?job=invoices&key=acme", "").body())
-                .contains("\"state\":\"disabled\""));
+    eventually(() ->
+        assertThat(send("GET", "/actuator/tenure/show?job=invoices&key=acme", "").body())
+            .contains("\"state\":\"disabled\""));
     assertThat(send("GET", "/actuator/tenure/keys?job=invoices&state=disabled", "").body())
         .contains("\"key\":\"acme\"")
         .doesNotContain("rare");

@@ -47,11 +47,10 @@ class ReportsApplicationTest {
   @Test
   void aReportIsWrittenForEachDueTime() {
     JdbcTemplate jdbc = application.getBean(JdbcTemplate.class);
-    eventually(
-        () ->
-            assertThat(jdbc.queryForList("SELECT runs FROM report", Integer.class))
-                .hasSizeGreaterThan(1)
-                .containsOnly(1));
+    eventually(() ->
+        assertThat(jdbc.queryForList("SELECT runs FROM report", Integer.class))
+            .hasSizeGreaterThan(1)
+            .containsOnly(1));
   }
 
   @Test

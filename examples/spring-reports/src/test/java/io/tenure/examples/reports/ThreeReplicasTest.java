@@ -126,12 +126,11 @@ class ThreeReplicasTest {
 
   private Replica leader() {
     Replica[] leader = new Replica[1];
-    eventually(
-        () -> {
-          List<Replica> leading = replicas.stream().filter(Replica::leads).toList();
-          assertThat(leading).hasSize(1);
-          leader[0] = leading.get(0);
-        });
+    eventually(() -> {
+      List<Replica> leading = replicas.stream().filter(Replica::leads).toList();
+      assertThat(leading).hasSize(1);
+      leader[0] = leading.get(0);
+    });
     return leader[0];
   }
 
@@ -201,9 +200,8 @@ class ThreeReplicasTest {
   @Test
   void aWrongPasswordIsOneSentenceInTheHealth() {
     Replica replica = ready(launch("wrong"));
-    eventually(
-        () ->
-            assertThat(replica.get("health"))
-                .containsPattern("\"election 'reports': [^\"]*authentication failed[^\"]*\""));
+    eventually(() ->
+        assertThat(replica.get("health"))
+            .containsPattern("\"election 'reports': [^\"]*authentication failed[^\"]*\""));
   }
 }

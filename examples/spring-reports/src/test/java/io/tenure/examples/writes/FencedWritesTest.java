@@ -102,16 +102,14 @@ class FencedWritesTest {
     TransactionTemplate transactions = bean(TransactionTemplate.class);
     transactions.executeWithoutResult(status -> guard.admit(holder));
 
-    assertThatThrownBy(
-            () ->
-                transactions.executeWithoutResult(
-                    status -> {
-                      jdbc().update("UPDATE account SET balance = balance - 100");
-                      entities.find(FencedWrites.Account.class, 42).balance -= 100;
-                      entities.flush();
-                      assertThat(balance()).isEqualTo(800);
-                      guard.admit(former);
-                    }))
+    assertThatThrownBy(() ->
+            transactions.executeWithoutResult(status -> {
+              jdbc().update("UPDATE account SET balance = balance - 100");
+              entities.find(FencedWrites.Account.class, 42).balance -= 100;
+              entities.flush();
+              assertThat(balance()).isEqualTo(800);
+              guard.admit(former);
+            }))
         .isInstanceOf(StaleTokenException.class);
     assertThat(balance()).isEqualTo(1000);
   }

@@ -143,12 +143,11 @@ public final class ApiClient {
                   used.answers().incrementAndGet();
                   return handler.apply(headers);
                 });
-    sent.whenComplete(
-        (response, error) -> {
-          if (error != null && answers > 0 && used.answers().get() == answers) {
-            executor.execute(() -> discard(used));
-          }
-        });
+    sent.whenComplete((response, error) -> {
+      if (error != null && answers > 0 && used.answers().get() == answers) {
+        executor.execute(() -> discard(used));
+      }
+    });
     return sent;
   }
 

@@ -45,11 +45,10 @@ class JsonTest {
   @Test
   void whatTheApiServerCanStoreIsReadOnASmallStack() throws Exception {
     FutureTask<String> reading =
-        new FutureTask<>(
-            () -> {
-              Map<String, Object> deep = Json.parse(nested(10_000));
-              return Json.text(deep, "a") + Json.text(deep, "b");
-            });
+        new FutureTask<>(() -> {
+          Map<String, Object> deep = Json.parse(nested(10_000));
+          return Json.text(deep, "a") + Json.text(deep, "b");
+        });
 
     new Thread(null, reading, "small-stack", 128 << 10).start();
 

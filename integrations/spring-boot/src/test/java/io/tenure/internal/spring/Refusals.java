@@ -11,11 +11,10 @@ public final class Refusals {
 
   /** Asserts that the start fails, and that the report of Spring Boot has these words. */
   public static void assertRefused(ApplicationContextRunner application, String... words) {
-    application.run(
-        context -> {
-          assertThat(context).hasFailed();
-          assertThat(reportOf(context.getStartupFailure())).contains(words);
-        });
+    application.run(context -> {
+      assertThat(context).hasFailed();
+      assertThat(reportOf(context.getStartupFailure())).contains(words);
+    });
   }
 
   public static void assertStarts(ApplicationContextRunner application) {

@@ -36,11 +36,10 @@ public final class FirstConnections {
   /** A read fails in a way that allows a retry. On a busy machine, a timeout may come first. */
   public static void unavailable(String address, String... words) {
     try (CoordinationClient client = CoordinationClient.create(Backend.connect(address))) {
-      eventually(
-          () -> {
-            Throwable failure = catchThrowable(() -> client.cells().get("k"));
-            check(failure, BackendUnavailableException.class, words);
-          });
+      eventually(() -> {
+        Throwable failure = catchThrowable(() -> client.cells().get("k"));
+        check(failure, BackendUnavailableException.class, words);
+      });
     }
   }
 

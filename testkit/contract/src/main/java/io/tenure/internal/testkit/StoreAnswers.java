@@ -47,14 +47,13 @@ public final class StoreAnswers {
   private static <T extends @Nullable Object> T repeat(
       Supplier<CompletionStage<T>> request, Predicate<Outcome> isRepeated) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    eventually(
-        () -> {
-          try {
-            result.complete(answer(request.get()));
-          } catch (StoreException e) {
-            throw isRepeated.test(e.outcome()) ? new AssertionError("it keeps failing", e) : e;
-          }
-        });
+    eventually(() -> {
+      try {
+        result.complete(answer(request.get()));
+      } catch (StoreException e) {
+        throw isRepeated.test(e.outcome()) ? new AssertionError("it keeps failing", e) : e;
+      }
+    });
     return result.join();
   }
 

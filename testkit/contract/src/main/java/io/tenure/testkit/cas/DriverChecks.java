@@ -154,15 +154,14 @@ final class DriverChecks {
     assertThat(found.keySet())
         .as("read() must return every record that exists")
         .isEqualTo(records.keySet());
-    wanted.forEach(
-        (key, knownTag) -> {
-          if (knownTag == 7) {
-            assertThat(found.get(key))
-                .as("read() must return a value that the caller lacks")
-                .usingRecursiveComparison()
-                .isEqualTo(records.get(key));
-          }
-        });
+    wanted.forEach((key, knownTag) -> {
+      if (knownTag == 7) {
+        assertThat(found.get(key))
+            .as("read() must return a value that the caller lacks")
+            .usingRecursiveComparison()
+            .isEqualTo(records.get(key));
+      }
+    });
   }
 
   private void race() throws Exception {

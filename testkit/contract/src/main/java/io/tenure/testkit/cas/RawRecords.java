@@ -66,9 +66,8 @@ final class RawRecords implements AutoCloseable {
     wanted.forEach(
         key -> knownTags.put(key, cached.getOrDefault(key, new Stored(0, new byte[0])).tag()));
     Map<String, Stored> found = new HashMap<>(call(it -> it.read(knownTags)));
-    found.replaceAll(
-        (key, stored) ->
-            cached.merge(key, stored, (old, now) -> old.tag() == now.tag() ? old : now));
+    found.replaceAll((key, stored) ->
+        cached.merge(key, stored, (old, now) -> old.tag() == now.tag() ? old : now));
     return found;
   }
 
@@ -112,11 +111,10 @@ final class RawRecords implements AutoCloseable {
     while (true) {
       Stored present = read(List.of(key)).get(key);
       if (present == null && wanted != null) {
-        call(
-            it -> {
-              it.create(Map.of(key, wanted));
-              return true;
-            });
+        call(it -> {
+          it.create(Map.of(key, wanted));
+          return true;
+        });
       } else if (present != null && wanted == null) {
         call(it -> it.delete(key, present.tag()));
       } else if (present != null && wanted != null && present.tag() != wanted.tag()) {

@@ -24,12 +24,11 @@ final class ChildProcesses {
    * ends, so that thread must live as long as the JVM.
    */
   private static final ExecutorService parent =
-      Executors.newSingleThreadExecutor(
-          job -> {
-            Thread thread = new Thread(job, "testkit-servers-parent");
-            thread.setDaemon(true);
-            return thread;
-          });
+      Executors.newSingleThreadExecutor(job -> {
+        Thread thread = new Thread(job, "testkit-servers-parent");
+        thread.setDaemon(true);
+        return thread;
+      });
 
   static {
     Runtime.getRuntime().addShutdownHook(new Thread(ChildProcesses::endAll, "testkit-servers-end"));

@@ -136,12 +136,11 @@ final class ClusterLauncher {
     return type.image()
         .map(usual -> System.getenv().getOrDefault(type.store().variable() + "_IMAGE", usual))
         .filter(image -> isOfVersion(image, options.version()))
-        .filter(
-            image ->
-                namesImage()
-                    ? ContainerEngine.answers()
-                    : !Programs.isInstalled(type.store(), options.version())
-                        && ContainerEngine.provides(image));
+        .filter(image ->
+            namesImage()
+                ? ContainerEngine.answers()
+                : !Programs.isInstalled(type.store(), options.version())
+                    && ContainerEngine.provides(image));
   }
 
   /** A user who names an image gets that image or an error, if an engine answers. */

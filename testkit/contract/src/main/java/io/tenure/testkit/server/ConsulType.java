@@ -59,11 +59,10 @@ final class ConsulType implements StoreType {
     options.token().ifPresent(token -> files.put("conf/20-acl.json", acl(token)));
     options
         .tls()
-        .ifPresent(
-            tls -> {
-              files.putAll(tls.copies());
-              files.put("conf/30-tls.json", tls(tls, self));
-            });
+        .ifPresent(tls -> {
+          files.putAll(tls.copies());
+          files.put("conf/30-tls.json", tls(tls, self));
+        });
     int number = 50;
     for (String text : options.configuration()) {
       String kind = text.stripLeading().startsWith("{") ? ".json" : ".hcl";
@@ -88,26 +87,26 @@ final class ConsulType implements StoreType {
     // 10 s, and raft_multiplier makes elections five times faster than by default. A measurement of
     // failovers has to undo both.
     return """
-        {
-          "node_name": "%s",
-          "data_dir": "%s",
-          "server": true,
-          "bootstrap_expect": %d,
-          "retry_join": [%s],
-          "retry_interval": "1s",
-          "bind_addr": "%s",
-          "client_addr": "%s",
-          "ports": {
-            "http": %d, "https": %d, "server": %d, "serf_lan": %d,
-            "serf_wan": -1, "dns": -1, "grpc": -1%s
-          },
-          "performance": {"raft_multiplier": 1},
-          "autopilot": {"server_stabilization_time": "1s"},
-          "disable_host_node_id": true,
-          "disable_update_check": true,
-          "leave_on_terminate": false
-        }
-        """
+    {
+      "node_name": "%s",
+      "data_dir": "%s",
+      "server": true,
+      "bootstrap_expect": %d,
+      "retry_join": [%s],
+      "retry_interval": "1s",
+      "bind_addr": "%s",
+      "client_addr": "%s",
+      "ports": {
+        "http": %d, "https": %d, "server": %d, "serf_lan": %d,
+        "serf_wan": -1, "dns": -1, "grpc": -1%s
+      },
+      "performance": {"raft_multiplier": 1},
+      "autopilot": {"server_stabilization_time": "1s"},
+      "disable_host_node_id": true,
+      "disable_update_check": true,
+      "leave_on_terminate": false
+    }
+    """
         .formatted(
             self.name(),
             self.data(),
@@ -138,26 +137,26 @@ final class ConsulType implements StoreType {
    */
   private static String acl(String token) {
     return """
-        {
-          "acl": {
-            "enabled": true,
-            "default_policy": "deny",
-            "tokens": {"master": "%1$s", "agent": "%1$s"}
-          }
-        }
-        """
+    {
+      "acl": {
+        "enabled": true,
+        "default_policy": "deny",
+        "tokens": {"master": "%1$s", "agent": "%1$s"}
+      }
+    }
+    """
         .formatted(token);
   }
 
   private static String tls(TlsFiles tls, NodeAddress self) {
     return """
-        {
-          "ca_file": "%1$s/%2$s",
-          "cert_file": "%1$s/%3$s",
-          "key_file": "%1$s/%4$s",
-          "verify_incoming_https": %5$s
-        }
-        """
+    {
+      "ca_file": "%1$s/%2$s",
+      "cert_file": "%1$s/%3$s",
+      "key_file": "%1$s/%4$s",
+      "verify_incoming_https": %5$s
+    }
+    """
         .formatted(
             self.conf(),
             TlsFiles.AUTHORITY,

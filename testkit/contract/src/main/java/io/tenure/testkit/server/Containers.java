@@ -102,10 +102,8 @@ final class Containers {
             .waitingFor(new NoWait());
     launch
         .files()
-        .forEach(
-            (file, text) ->
-                container.withCopyToContainer(
-                    Transferable.of(text, 0644), place.root() + "/" + file));
+        .forEach((file, text) ->
+            container.withCopyToContainer(Transferable.of(text, 0644), place.root() + "/" + file));
     network.ifPresent(net -> container.withNetwork(net).withNetworkAliases(place.name()));
     String reach = isHere() ? "127.0.0.1" : host;
     String client = reach + ":" + outside.get(Port.CLIENT);

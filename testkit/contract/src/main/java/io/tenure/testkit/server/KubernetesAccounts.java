@@ -57,7 +57,8 @@ final class KubernetesAccounts {
     String review =
         """
         {"spec": {"user": "%s",
-          "resourceAttributes": {"namespace": "%s", "resource": "markers", "verb": "%s"}}}"""
+          "resourceAttributes": {"namespace": "%s", "resource": "markers", "verb": "%s"}}}\
+        """
             .formatted(user, namespace, marker);
     Poll.holds(
         Poll.BOUND,
@@ -76,7 +77,8 @@ final class KubernetesAccounts {
         "RoleBinding",
         """
         roleRef: {apiGroup: %1$s, kind: Role, name: %2$s}
-        subjects: [{apiGroup: %1$s, kind: User, name: '%3$s'}]"""
+        subjects: [{apiGroup: %1$s, kind: User, name: '%3$s'}]\
+        """
             .formatted(RBAC, name, user));
   }
 

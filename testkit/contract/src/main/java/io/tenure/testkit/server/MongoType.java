@@ -122,15 +122,13 @@ record MongoType(boolean isReplicaSet) implements StoreType {
             : "{replSetInitiate: {_id: '%s', members: [%s], settings: %s}}"
                 .formatted(MongoCommands.REPLICA_SET, members, settings);
     StoreServer first = nodes.get(0);
-    first.await(
-        () ->
-            hello(first.address(), options).containsKey("setName")
-                || ask(first.address(), options, initiate).containsKey("ok"));
+    first.await(() ->
+        hello(first.address(), options).containsKey("setName")
+            || ask(first.address(), options, initiate).containsKey("ok"));
     // Without this request, the first election would begin only after the election timeout.
-    first.await(
-        () ->
-            isLeader(first.address(), options)
-                || ask(first.address(), options, "{replSetStepUp: 1}").containsKey("ok"));
+    first.await(() ->
+        isLeader(first.address(), options)
+            || ask(first.address(), options, "{replSetStepUp: 1}").containsKey("ok"));
     first.await(() -> isLeader(first.address(), options));
   }
 

@@ -96,20 +96,20 @@ public final class PgBouncer implements AutoCloseable {
 
   private static String settings(StoreServer server, int port) {
     return """
-      [databases]
-      * = host=%s port=%d user=%s
-      [pgbouncer]
-      listen_addr = 127.0.0.1
-      listen_port = %d
-      unix_socket_dir =
-      auth_type = any
-      admin_users = pgbouncer
-      pool_mode = transaction
-      default_pool_size = 3
-      server_round_robin = 1
-      server_login_retry = 1
-      ignore_startup_parameters = extra_float_digits
-      """
+    [databases]
+    * = host=%s port=%d user=%s
+    [pgbouncer]
+    listen_addr = 127.0.0.1
+    listen_port = %d
+    unix_socket_dir =
+    auth_type = any
+    admin_users = pgbouncer
+    pool_mode = transaction
+    default_pool_size = 3
+    server_round_robin = 1
+    server_login_retry = 1
+    ignore_startup_parameters = extra_float_digits
+    """
         .formatted(server.host(), server.port(), PostgresType.USER, port);
   }
 

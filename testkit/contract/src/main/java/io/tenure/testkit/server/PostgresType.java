@@ -39,25 +39,25 @@ final class PostgresType implements StoreType {
   private static final String START =
       WITHOUT_ROOT
           + """
-      data=$1
-      shift
-      if [ ! -s "$data/PG_VERSION" ]; then
-        template=${TENURE_INITDB_TEMPLATES:+$TENURE_INITDB_TEMPLATES/$(echo "$0" | cksum)}
-        if [ -d "$template" ]; then
-          cp -aT "$template" "$data"
-        else
-          $run "$0/initdb" -D "$data" -U "$1" -A trust -E UTF8 --locale=C -N
-          if [ -n "$template" ] && mkdir "$template.new" 2>/dev/null; then
-            cp -aT "$data" "$template.new"
-            mv "$template.new" "$template"
+          data=$1
+          shift
+          if [ ! -s "$data/PG_VERSION" ]; then
+            template=${TENURE_INITDB_TEMPLATES:+$TENURE_INITDB_TEMPLATES/$(echo "$0" | cksum)}
+            if [ -d "$template" ]; then
+              cp -aT "$template" "$data"
+            else
+              $run "$0/initdb" -D "$data" -U "$1" -A trust -E UTF8 --locale=C -N
+              if [ -n "$template" ] && mkdir "$template.new" 2>/dev/null; then
+                cp -aT "$data" "$template.new"
+                mv "$template.new" "$template"
+              fi
+            fi
           fi
-        fi
-      fi
-      shift
-      # A killed server leaves this file, and cannot start if another process now has its id.
-      rm -f "$data/postmaster.pid"
-      exec $run "$0/postgres" -D "$data" "$@"
-      """;
+          shift
+          # A killed server leaves this file, and cannot start if another process now has its id.
+          rm -f "$data/postmaster.pid"
+          exec $run "$0/postgres" -D "$data" "$@"
+          """;
 
   static final String USER = System.getProperty("user.name");
   private static final int TIMEOUT_SECONDS = 5;

@@ -110,11 +110,10 @@ final class Programs {
     try {
       return installedOnPath(store)
           .map(Program::version)
-          .filter(
-              it ->
-                  version.equals(Versions.ANY)
-                      ? !Versions.isOlderThanTested(store, it)
-                      : it.equals(version))
+          .filter(it ->
+              version.equals(Versions.ANY)
+                  ? !Versions.isOlderThanTested(store, it)
+                  : it.equals(version))
           .isPresent();
     } catch (IOException e) {
       // The program does not run. If no container replaces it, starting the server says why.

@@ -92,11 +92,10 @@ final class RedisType implements StoreType {
     lines.add("port " + self.port(plainPort(options)));
     options
         .tls()
-        .ifPresent(
-            tls -> {
-              files.putAll(tls.copies());
-              lines.addAll(tlsSettings(self, tls));
-            });
+        .ifPresent(tls -> {
+          files.putAll(tls.copies());
+          lines.addAll(tlsSettings(self, tls));
+        });
     if (!options.arguments().contains("--sentinel")) {
       lines.addAll(dataSettings(self, all.get(0), options));
     }

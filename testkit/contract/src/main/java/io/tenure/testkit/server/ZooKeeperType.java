@@ -58,12 +58,11 @@ final class ZooKeeperType implements StoreType {
     files.put("data/myid", Integer.toString(self.id()));
     options
         .tls()
-        .ifPresent(
-            tls -> {
-              files.putAll(tls.copies());
-              files.put(
-                  "conf/keystore.pem", TlsFiles.read(tls.key()) + TlsFiles.read(tls.certificate()));
-            });
+        .ifPresent(tls -> {
+          files.putAll(tls.copies());
+          files.put(
+              "conf/keystore.pem", TlsFiles.read(tls.key()) + TlsFiles.read(tls.certificate()));
+        });
     List<String> arguments =
         new ArrayList<>(
             List.of(

@@ -152,10 +152,9 @@ final class SampleData implements AutoCloseable {
     }
     try (CoordinationClient client = client(backends.get(), "second leader", after)) {
       SingletonTask.schedule(client.leaderLatch("finished"), HOURLY, (lease, due) -> {});
-      eventually(
-          () ->
-              assertThat(client.cells().get("schedule:finished").orElseThrow().text())
-                  .isEqualTo("done=" + NOON));
+      eventually(() ->
+          assertThat(client.cells().get("schedule:finished").orElseThrow().text())
+              .isEqualTo("done=" + NOON));
     }
     CoordinationClient runner = client(backends.get(), "runner", after);
     clients.push(runner);

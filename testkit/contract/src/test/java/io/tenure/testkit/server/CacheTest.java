@@ -103,14 +103,13 @@ class CacheTest {
   @Test
   void aFailedFetchLeavesNothingAndIsRetried() throws Exception {
     Cache cache = new Cache(directory);
-    assertThatThrownBy(
-            () ->
-                cache.get(
-                    "server",
-                    work -> {
-                      Files.createDirectories(work.resolve("content"));
-                      throw new IOException("no mirror");
-                    }))
+    assertThatThrownBy(() ->
+            cache.get(
+                "server",
+                work -> {
+                  Files.createDirectories(work.resolve("content"));
+                  throw new IOException("no mirror");
+                }))
         .hasMessage("no mirror");
     assertThat(directory).isDirectoryNotContaining("glob:**server-*");
 

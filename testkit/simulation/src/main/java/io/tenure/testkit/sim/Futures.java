@@ -15,10 +15,9 @@ final class Futures {
    */
   static <T extends @Nullable Object> void whenOver(
       CompletableFuture<T> future, BiConsumer<? super T, ? super @Nullable Throwable> then) {
-    future.handle(
-        (value, error) -> {
-          then.accept(value, error);
-          return null;
-        });
+    future.handle((value, error) -> {
+      then.accept(value, error);
+      return null;
+    });
   }
 }

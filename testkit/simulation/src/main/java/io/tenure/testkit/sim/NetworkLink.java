@@ -194,14 +194,13 @@ final class NetworkLink {
   private long beginStallIfDue() {
     return activeFaults
         .takeStall()
-        .map(
-            fault -> {
-              World world = replica.simulation().world();
-              long lastsNanos = world.untilCalmNanos(fault.lasts().toNanos());
-              activeFaults.begin(fault.as(FaultKind.REQUESTS_CUT));
-              eventLoop.after(lastsNanos, () -> activeFaults.end(FaultKind.REQUESTS_CUT));
-              return (long) ((double) lastsNanos * fault.amount());
-            })
+        .map(fault -> {
+          World world = replica.simulation().world();
+          long lastsNanos = world.untilCalmNanos(fault.lasts().toNanos());
+          activeFaults.begin(fault.as(FaultKind.REQUESTS_CUT));
+          eventLoop.after(lastsNanos, () -> activeFaults.end(FaultKind.REQUESTS_CUT));
+          return (long) ((double) lastsNanos * fault.amount());
+        })
         .orElse(0L);
   }
 

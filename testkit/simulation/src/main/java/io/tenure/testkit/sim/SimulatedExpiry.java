@@ -72,16 +72,15 @@ final class SimulatedExpiry {
 
   /** Applies a write unless the session was renewed after it was read. */
   private void ifUnchanged(StoredSession session, ExpiryRule.Sighting read, Runnable write) {
-    afterDelay(
-        () -> {
-          ExpiryRule.Sighting now = rows.get(session);
-          if (isUp.getAsBoolean()
-              && session.isOpen()
-              && now != null
-              && now.renewal().equals(read.renewal())) {
-            write.run();
-          }
-        });
+    afterDelay(() -> {
+      ExpiryRule.Sighting now = rows.get(session);
+      if (isUp.getAsBoolean()
+          && session.isOpen()
+          && now != null
+          && now.renewal().equals(read.renewal())) {
+        write.run();
+      }
+    });
   }
 
   private void note(StoredSession session, Duration silence) {
@@ -117,21 +116,19 @@ final class SimulatedExpiry {
     }
 
     private void answered(Map<StoredSession, ExpiryRule.Sighting> answer) {
-      answer.forEach(
-          (session, read) -> {
-            if (rule.observe(session, read) == ExpiryRule.Verdict.DEAD) {
-              ifUnchanged(session, read, () -> expire.accept(session));
-            }
-          });
+      answer.forEach((session, read) -> {
+        if (rule.observe(session, read) == ExpiryRule.Verdict.DEAD) {
+          ifUnchanged(session, read, () -> expire.accept(session));
+        }
+      });
       if (--looksLeft > 0) {
         lookLater();
         return;
       }
-      answer.forEach(
-          (session, read) -> {
-            Duration silence = rule.silence(session);
-            ifUnchanged(session, read, () -> note(session, silence));
-          });
+      answer.forEach((session, read) -> {
+        Duration silence = rule.silence(session);
+        ifUnchanged(session, read, () -> note(session, silence));
+      });
       new Observer().lookLater();
     }
   }

@@ -71,15 +71,14 @@ final class SimulatedTestExtension implements InvocationInterceptor, ParameterRe
       ExtensionContext context, String name, Function<String, T> number) {
     return context
         .getConfigurationParameter(name)
-        .map(
-            text -> {
-              try {
-                return number.apply(text.strip());
-              } catch (NumberFormatException e) {
-                throw new ExtensionConfigurationException(
-                    name + " must be a whole number, but is '" + text + "'", e);
-              }
-            });
+        .map(text -> {
+          try {
+            return number.apply(text.strip());
+          } catch (NumberFormatException e) {
+            throw new ExtensionConfigurationException(
+                name + " must be a whole number, but is '" + text + "'", e);
+          }
+        });
   }
 
   private static Schedules schedules(SimulatedTest asked, int count, long seed) {
@@ -102,11 +101,10 @@ final class SimulatedTestExtension implements InvocationInterceptor, ParameterRe
   private static Map<String, Long> run(
       Schedules schedules, Method method, ExtensionContext context) {
     try {
-      return schedules.run(
-          sim -> {
-            store(context).put(Simulation.class, sim);
-            context.getExecutableInvoker().invoke(method, context.getRequiredTestInstance());
-          });
+      return schedules.run(sim -> {
+        store(context).put(Simulation.class, sim);
+        context.getExecutableInvoker().invoke(method, context.getRequiredTestInstance());
+      });
     } catch (SimulationFailure failure) {
       throw failure.withReproduction(
           String.format(

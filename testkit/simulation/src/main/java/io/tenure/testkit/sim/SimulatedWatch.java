@@ -42,16 +42,15 @@ final class SimulatedWatch implements Subscription {
   void begin() {
     link.replica().watchOpened();
     Futures.whenOver(
-        link.request(
-            () -> {
-              // Do not register the watch if it has ended or its process has crashed. The
-              // connection of a crashed process is closed, so a real store would keep no watch for
-              // it.
-              if (!over && !link.replica().isDead()) {
-                link.store().watches().add(this);
-              }
-              return link.store().view(queue, detail);
-            }),
+        link.request(() -> {
+          // Do not register the watch if it has ended or its process has crashed. The
+          // connection of a crashed process is closed, so a real store would keep no watch for
+          // it.
+          if (!over && !link.replica().isDead()) {
+            link.store().watches().add(this);
+          }
+          return link.store().view(queue, detail);
+        }),
         (view, error) -> {
           if (error != null) {
             end(error);

@@ -86,12 +86,11 @@ public final class ChaosReport {
 
   private boolean distantClientHas(What what, String name) {
     return history.events().stream()
-        .anyMatch(
-            event ->
-                event.what() == what
-                    && event.name().equals(name)
-                    && event.client().startsWith(Workload.DISTANT)
-                    && event.nanos() < history.endNanos());
+        .anyMatch(event ->
+            event.what() == what
+                && event.name().equals(name)
+                && event.client().startsWith(Workload.DISTANT)
+                && event.nanos() < history.endNanos());
   }
 
   /**

@@ -89,16 +89,15 @@ final class ClientProcesses implements AutoCloseable {
   /** Lets every client finish its work, and waits for that. */
   void finish() {
     running.values().forEach(program -> program.writeLine("finish"));
-    running.forEach(
-        (name, program) -> {
-          try {
-            await(program, Workload.FINISHED);
-          } catch (IllegalStateException e) {
-            // Only log the problem here, because the checker later reports the client's unanswered
-            // calls as violations.
-            log.warn("{} does not finish", name, e);
-          }
-        });
+    running.forEach((name, program) -> {
+      try {
+        await(program, Workload.FINISHED);
+      } catch (IllegalStateException e) {
+        // Only log the problem here, because the checker later reports the client's unanswered
+        // calls as violations.
+        log.warn("{} does not finish", name, e);
+      }
+    });
   }
 
   /**

@@ -37,12 +37,11 @@ record Gap(
     List<Gap> gaps = new ArrayList<>();
     history
         .holdsByName()
-        .forEach(
-            (name, holds) -> {
-              if (!Workload.isOfNewClient(name)) {
-                addGaps(gaps, history, name, holds);
-              }
-            });
+        .forEach((name, holds) -> {
+          if (!Workload.isOfNewClient(name)) {
+            addGaps(gaps, history, name, holds);
+          }
+        });
     return gaps;
   }
 

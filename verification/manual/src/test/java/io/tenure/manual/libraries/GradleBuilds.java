@@ -159,10 +159,10 @@ final class GradleBuilds {
 
   private static String plain(String platform) {
     return """
-        plugins { id 'java' }
-        repositories { mavenCentral() }
-        dependencies { implementation platform('%s') }
-        """
+    plugins { id 'java' }
+    repositories { mavenCentral() }
+    dependencies { implementation platform('%s') }
+    """
             .formatted(platform)
         + INSTALLED;
   }

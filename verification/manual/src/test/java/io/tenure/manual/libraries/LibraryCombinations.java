@@ -149,11 +149,8 @@ final class LibraryCombinations {
 
   static Stream<Application> underFrameworks() {
     return backends()
-        .map(
-            name ->
-                name.equals("jdbc")
-                    ? with(backend(name), unused(MARIADB_DRIVER))
-                    : with(backend(name)))
+        .map(name ->
+            name.equals("jdbc") ? with(backend(name), unused(MARIADB_DRIVER)) : with(backend(name)))
         .flatMap(application -> FRAMEWORKS.stream().map(application::under))
         .filter(application -> clashes().map(Clash::broken).noneMatch(application::equals));
   }

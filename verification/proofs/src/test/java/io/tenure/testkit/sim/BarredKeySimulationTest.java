@@ -32,75 +32,66 @@ class BarredKeySimulationTest {
 
   @Test
   void aSingleReplicaGetsNewTokensByItself() {
-    simulate(
-        job -> {
-          job.start(1);
-          job.atEnd(() -> assertThat(job.attempts(STUCK)).hasSizeBetween(10, 11));
-        });
+    simulate(job -> {
+      job.start(1);
+      job.atEnd(() -> assertThat(job.attempts(STUCK)).hasSizeBetween(10, 11));
+    });
   }
 
   @Test
   void aKeyRunsAgainSoonAfterASlowSpell() {
-    simulate(
-        job -> {
-          job.recovery = Duration.ofMinutes(2);
-          job.start(1);
-          job.atEnd(
-              () -> {
-                assertThat(job.attempts(STUCK).stream().map(Attempt::token).distinct()).hasSize(3);
-                assertThat(gaps(job.attempts(STUCK)))
-                    .allMatch(gap -> gap.compareTo(job.hang.plusSeconds(10)) < 0);
-              });
-        });
+    simulate(job -> {
+      job.recovery = Duration.ofMinutes(2);
+      job.start(1);
+      job.atEnd(() -> {
+        assertThat(job.attempts(STUCK).stream().map(Attempt::token).distinct()).hasSize(3);
+        assertThat(gaps(job.attempts(STUCK)))
+            .allMatch(gap -> gap.compareTo(job.hang.plusSeconds(10)) < 0);
+      });
+    });
   }
 
   @Test
   void aCallThatGetsStuckInEveryReplicaStopsNoOtherKey() {
-    simulate(
-        job -> {
-          job.hang = FOREVER;
-          job.start(3);
-          job.atEnd(
-              () -> {
-                assertThat(job.attempts(STUCK))
-                    .extracting(Attempt::replica)
-                    .hasSize(3)
-                    .doesNotHaveDuplicates();
-                assertThat(job.attempts(HEALTHY).stream().map(Attempt::token).distinct())
-                    .as("three short terms, and then one for every five minutes")
-                    .hasSizeBetween(5, 6);
-              });
-        });
+    simulate(job -> {
+      job.hang = FOREVER;
+      job.start(3);
+      job.atEnd(() -> {
+        assertThat(job.attempts(STUCK))
+            .extracting(Attempt::replica)
+            .hasSize(3)
+            .doesNotHaveDuplicates();
+        assertThat(job.attempts(HEALTHY).stream().map(Attempt::token).distinct())
+            .as("three short terms, and then one for every five minutes")
+            .hasSizeBetween(5, 6);
+      });
+    });
   }
 
   @Test
   void longAttemptsThatAlwaysOverlapAreAwaitedAndNeverInterrupted() {
-    simulate(
-        job -> {
-          Schedule minutely = Schedule.every(MINUTE);
-          job.schedules.put("early", minutely);
-          job.schedules.put("late", after -> minutely.next(after.minusSeconds(30)).plusSeconds(30));
-          job.longestGap = Duration.ofSeconds(75);
-          job.start(2);
-          job.atEnd(() -> assertThat(job.attempts(STUCK)).hasSizeGreaterThanOrEqualTo(3));
-        });
+    simulate(job -> {
+      Schedule minutely = Schedule.every(MINUTE);
+      job.schedules.put("early", minutely);
+      job.schedules.put("late", after -> minutely.next(after.minusSeconds(30)).plusSeconds(30));
+      job.longestGap = Duration.ofSeconds(75);
+      job.start(2);
+      job.atEnd(() -> assertThat(job.attempts(STUCK)).hasSizeGreaterThanOrEqualTo(3));
+    });
   }
 
   @Test
   void aFailingKeyKeepsItsPauseThroughTheTakeovers() {
-    simulate(
-        job -> {
-          job.schedules.put(FAILING, Schedule.fixedDelay(FOREVER));
-          job.start(3);
-          job.atEnd(
-              () -> {
-                List<Attempt> attempts = job.attempts(FAILING);
-                assertThat(attempts).extracting(Attempt::token).hasSize(3).doesNotHaveDuplicates();
-                // The replicas' clocks differ by up to four seconds.
-                assertThat(gaps(attempts))
-                    .allMatch(gap -> gap.minusMinutes(5).abs().toSeconds() < 10);
-              });
-        });
+    simulate(job -> {
+      job.schedules.put(FAILING, Schedule.fixedDelay(FOREVER));
+      job.start(3);
+      job.atEnd(() -> {
+        List<Attempt> attempts = job.attempts(FAILING);
+        assertThat(attempts).extracting(Attempt::token).hasSize(3).doesNotHaveDuplicates();
+        // The replicas' clocks differ by up to four seconds.
+        assertThat(gaps(attempts)).allMatch(gap -> gap.minusMinutes(5).abs().toSeconds() < 10);
+      });
+    });
   }
 
   private static void simulate(Consumer<Job> scenario) {
@@ -190,14 +181,13 @@ class BarredKeySimulationTest {
 
     /** Runs a check, and requires that the healthy key has kept running. */
     void atEnd(Runnable check) {
-      sim.whenCalm(
-          () -> {
-            isOver = true;
-            List<Attempt> healthy = attempts(HEALTHY);
-            assertThat(gaps(healthy)).allMatch(gap -> gap.compareTo(longestGap) < 0);
-            assertThat(healthy.getLast().begun()).isGreaterThan(sim.now().minus(longestGap));
-            check.run();
-          });
+      sim.whenCalm(() -> {
+        isOver = true;
+        List<Attempt> healthy = attempts(HEALTHY);
+        assertThat(gaps(healthy)).allMatch(gap -> gap.compareTo(longestGap) < 0);
+        assertThat(healthy.getLast().begun()).isGreaterThan(sim.now().minus(longestGap));
+        check.run();
+      });
     }
   }
 }

@@ -38,13 +38,12 @@ final class BatchOverlaps {
     if (inFlight.size() > 1) {
       records.batchesOverlap();
     }
-    return answer.whenComplete(
-        (value, failure) -> {
-          if (failure == null && inFlight.indexOf(request) > 0) {
-            world.count("batches answered out of order");
-          }
-          inFlight.remove(request);
-        });
+    return answer.whenComplete((value, failure) -> {
+      if (failure == null && inFlight.indexOf(request) > 0) {
+        world.count("batches answered out of order");
+      }
+      inFlight.remove(request);
+    });
   }
 
   /** A driver that only notes which buckets a call would use on behalf of a batch. */

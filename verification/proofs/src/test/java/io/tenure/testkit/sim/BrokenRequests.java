@@ -35,17 +35,16 @@ final class BrokenRequests {
   /** Reports an unknown outcome as not done. */
   private static <T> CompletionStage<T> notDone(CompletionStage<T> answer) {
     CompletableFuture<T> result = new CompletableFuture<>();
-    answer.whenComplete(
-        (value, error) -> {
-          if (error == null) {
-            result.complete(value);
-          } else {
-            result.completeExceptionally(
-                outcome(error) == Outcome.UNKNOWN
-                    ? new StoreException(Outcome.NOT_DONE, "surely not done")
-                    : error);
-          }
-        });
+    answer.whenComplete((value, error) -> {
+      if (error == null) {
+        result.complete(value);
+      } else {
+        result.completeExceptionally(
+            outcome(error) == Outcome.UNKNOWN
+                ? new StoreException(Outcome.NOT_DONE, "surely not done")
+                : error);
+      }
+    });
     return result;
   }
 
@@ -57,20 +56,19 @@ final class BrokenRequests {
     @Override
     public CompletionStage<Enqueued> enqueue(QueueName queue, EntrySpec spec) {
       return real.enqueue(queue, spec)
-          .thenApply(
-              answer -> {
-                Entry self = answer.self();
-                Entry changed =
-                    new Entry(
-                        self.queue(),
-                        self.id(),
-                        self.kind(),
-                        self.order(),
-                        1 + Math.floorMod(spec.id().hashCode(), 1_000_000),
-                        self.locator(),
-                        self.payload());
-                return new Enqueued(changed, answer.ahead(), answer.version());
-              });
+          .thenApply(answer -> {
+            Entry self = answer.self();
+            Entry changed =
+                new Entry(
+                    self.queue(),
+                    self.id(),
+                    self.kind(),
+                    self.order(),
+                    1 + Math.floorMod(spec.id().hashCode(), 1_000_000),
+                    self.locator(),
+                    self.payload());
+            return new Enqueued(changed, answer.ahead(), answer.version());
+          });
     }
   }
 
@@ -82,14 +80,13 @@ final class BrokenRequests {
     @Override
     public CompletionStage<Enqueued> enqueue(QueueName queue, EntrySpec spec) {
       return real.enqueue(queue, spec)
-          .thenApply(
-              answer -> {
-                int ahead = answer.ahead().size();
-                return new Enqueued(
-                    answer.self(),
-                    answer.ahead().subList(Math.max(0, ahead - 1), ahead),
-                    answer.version());
-              });
+          .thenApply(answer -> {
+            int ahead = answer.ahead().size();
+            return new Enqueued(
+                answer.self(),
+                answer.ahead().subList(Math.max(0, ahead - 1), ahead),
+                answer.version());
+          });
     }
   }
 
@@ -136,14 +133,13 @@ final class BrokenRequests {
       CompletableFuture<Enqueued> result = new CompletableFuture<>();
       requests.add(result);
       real.enqueue(queue, spec)
-          .whenComplete(
-              (answer, error) -> {
-                if (error == null) {
-                  requests.remove().complete(answer);
-                } else {
-                  requests.remove().completeExceptionally(error);
-                }
-              });
+          .whenComplete((answer, error) -> {
+            if (error == null) {
+              requests.remove().complete(answer);
+            } else {
+              requests.remove().completeExceptionally(error);
+            }
+          });
       return result;
     }
   }

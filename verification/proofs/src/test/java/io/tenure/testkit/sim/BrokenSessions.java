@@ -19,11 +19,8 @@ final class BrokenSessions {
     public CompletionStage<Duration> heartbeat() {
       Duration sent = replica.simulation().now();
       return real.heartbeat()
-          .thenApply(
-              validity ->
-                  validity.isZero()
-                      ? validity
-                      : validity.plus(replica.simulation().now().minus(sent)));
+          .thenApply(validity ->
+              validity.isZero() ? validity : validity.plus(replica.simulation().now().minus(sent)));
     }
   }
 

@@ -70,16 +70,15 @@ final class BrokenWatches {
     public CompletionStage<Duration> heartbeat() {
       CompletableFuture<Duration> result = new CompletableFuture<>();
       real.heartbeat()
-          .whenComplete(
-              (validity, error) -> {
-                if (error == null) {
-                  result.complete(validity);
-                } else if (BrokenRequests.outcome(error) == Outcome.SESSION_GONE) {
-                  result.complete(ttl());
-                } else {
-                  result.completeExceptionally(error);
-                }
-              });
+          .whenComplete((validity, error) -> {
+            if (error == null) {
+              result.complete(validity);
+            } else if (BrokenRequests.outcome(error) == Outcome.SESSION_GONE) {
+              result.complete(ttl());
+            } else {
+              result.completeExceptionally(error);
+            }
+          });
       return result;
     }
 

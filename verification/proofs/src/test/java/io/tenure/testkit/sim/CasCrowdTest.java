@@ -110,14 +110,12 @@ class CasCrowdTest {
 
   @Test
   void aNewcomerDoesNotHoldUpAGuardedWrite() {
-    assertPromptBehindANewcomer(
-        (client, lease) ->
-            client
-                .client
-                .cells()
-                .guardedBy(lease)
-                .compareAndSwapAsync(
-                    "cell-" + lease.token().value(), Expected.absent(), new byte[1]));
+    assertPromptBehindANewcomer((client, lease) ->
+        client
+            .client
+            .cells()
+            .guardedBy(lease)
+            .compareAndSwapAsync("cell-" + lease.token().value(), Expected.absent(), new byte[1]));
   }
 
   @Test

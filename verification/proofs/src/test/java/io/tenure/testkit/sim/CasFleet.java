@@ -257,11 +257,10 @@ final class CasFleet {
       }
       boolean passes =
           expected.entrySet().stream()
-              .allMatch(
-                  it ->
-                      it.getValue() == 0
-                          ? reach().containsKey(it.getKey())
-                          : has(it.getKey(), it.getValue()));
+              .allMatch(it ->
+                  it.getValue() == 0
+                      ? reach().containsKey(it.getKey())
+                      : has(it.getKey(), it.getValue()));
       boolean swapped = passes && swap(swaps);
       Map<String, Long> returned = new HashMap<>();
       if (passes && !swapped && checks == Checks.AS_REDIS) {

@@ -107,22 +107,21 @@ class CasMixedFleetTest {
     client
         .lock("accounts")
         .acquireAsync()
-        .thenAccept(
-            lease -> {
-              leases.removeIf(earlier -> !earlier.isHeld());
-              overlaps += lease.isHeld() ? leases.size() : 0;
-              leases.add(lease);
-              grants++;
-              // A client that is cut off holds on for as long as it may.
-              client.after(
-                  ofSeconds(2),
-                  () ->
-                      client.after(
-                          client.isCutOff ? CasFleet.TTL : Duration.ZERO,
-                          () -> {
-                            lease.releaseAsync();
-                            acquireAgainAndAgain(client);
-                          }));
-            });
+        .thenAccept(lease -> {
+          leases.removeIf(earlier -> !earlier.isHeld());
+          overlaps += lease.isHeld() ? leases.size() : 0;
+          leases.add(lease);
+          grants++;
+          // A client that is cut off holds on for as long as it may.
+          client.after(
+              ofSeconds(2),
+              () ->
+                  client.after(
+                      client.isCutOff ? CasFleet.TTL : Duration.ZERO,
+                      () -> {
+                        lease.releaseAsync();
+                        acquireAgainAndAgain(client);
+                      }));
+        });
   }
 }

@@ -200,11 +200,10 @@ class CasOverlapTest {
   void aLateSuccessDoesNotCountOnceAnotherBatchHasSeenAPause() {
     other.acquire("y");
     String bucket = CasFleet.bucketOf("y");
-    assertThatALateSuccessDoesNotCountAfter(
-        () -> {
-          fleet.rewrite(bucket, held -> "tenure 1 0\n");
-          assertThat(fleet.runUntil(() -> !fleet.pauses.isEmpty(), ofSeconds(3))).isTrue();
-        });
+    assertThatALateSuccessDoesNotCountAfter(() -> {
+      fleet.rewrite(bucket, held -> "tenure 1 0\n");
+      assertThat(fleet.runUntil(() -> !fleet.pauses.isEmpty(), ofSeconds(3))).isTrue();
+    });
   }
 
   private void assertThatALateSuccessDoesNotCountAfter(Runnable loss) {

@@ -174,16 +174,15 @@ final class CasSchedules {
       CasDriver present = driver;
       return replica
           .link()
-          .request(
-              () -> {
-                try {
-                  return call.on(present);
-                } catch (StoreException e) {
-                  throw e;
-                } catch (Exception e) {
-                  throw new AssertionError(e);
-                }
-              });
+          .request(() -> {
+            try {
+              return call.on(present);
+            } catch (StoreException e) {
+              throw e;
+            } catch (Exception e) {
+              throw new AssertionError(e);
+            }
+          });
     }
 
     @Override

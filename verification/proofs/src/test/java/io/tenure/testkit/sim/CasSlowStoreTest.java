@@ -47,11 +47,10 @@ class CasSlowStoreTest {
         .lock("a")
         .tryAcquireAsync(TIMEOUT)
         .exceptionally(contended -> Optional.empty())
-        .thenAccept(
-            lease -> {
-              grants += lease.isPresent() ? 1 : 0;
-              lease.ifPresent(Lease::releaseAsync);
-              keepTrying(client);
-            });
+        .thenAccept(lease -> {
+          grants += lease.isPresent() ? 1 : 0;
+          lease.ifPresent(Lease::releaseAsync);
+          keepTrying(client);
+        });
   }
 }

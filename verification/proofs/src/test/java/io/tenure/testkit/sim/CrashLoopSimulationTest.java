@@ -14,57 +14,53 @@ class CrashLoopSimulationTest {
 
   @Test
   void aReplicaInACrashLoopGetsNoShardsUntilItHasRecovered() {
-    simulate(
-        fleet -> {
-          for (int second = 62; second < 200; second += 6) {
-            fleet.at(second, fleet.slot(3)::crash);
-            fleet.at(second + 4, fleet.slot(3)::begin);
-          }
-          for (int second = 140; second < 240; second++) {
-            fleet.expectAt(second, 4, 4, 4);
-          }
-          fleet.expectAt(246, 3, 3, 3, 3);
-        });
+    simulate(fleet -> {
+      for (int second = 62; second < 200; second += 6) {
+        fleet.at(second, fleet.slot(3)::crash);
+        fleet.at(second + 4, fleet.slot(3)::begin);
+      }
+      for (int second = 140; second < 240; second++) {
+        fleet.expectAt(second, 4, 4, 4);
+      }
+      fleet.expectAt(246, 3, 3, 3, 3);
+    });
   }
 
   @Test
   void aReplicaOnProbationRunsAllShardsOnceItIsThePlanner() {
-    simulate(
-        fleet -> {
-          fleet.replaceAt(2, 3);
-          fleet.replaceAt(5, 3);
-          fleet.expectAt(10, 4, 4, 4);
-          fleet.at(11, fleet.slot(0)::stop);
-          fleet.at(11, fleet.slot(1)::stop);
-          fleet.at(11, fleet.slot(2)::stop);
-          fleet.expectAt(13, SHARDS);
-        });
+    simulate(fleet -> {
+      fleet.replaceAt(2, 3);
+      fleet.replaceAt(5, 3);
+      fleet.expectAt(10, 4, 4, 4);
+      fleet.at(11, fleet.slot(0)::stop);
+      fleet.at(11, fleet.slot(1)::stop);
+      fleet.at(11, fleet.slot(2)::stop);
+      fleet.expectAt(13, SHARDS);
+    });
   }
 
   @Test
   void aStartOneEarlyRestartAndARollingUpdateBalanceAtOnce() {
-    simulate(
-        fleet -> {
-          fleet.expectAt(4, 3, 3, 3, 3);
-          fleet.replaceAt(5, 3);
-          fleet.expectAt(8, 3, 3, 3, 3);
-          for (int slot = 0; slot < 4; slot++) {
-            fleet.replaceAt(60 + 5 * slot, slot);
-            fleet.expectAt(63 + 5 * slot, 3, 3, 3, 3);
-          }
-        });
+    simulate(fleet -> {
+      fleet.expectAt(4, 3, 3, 3, 3);
+      fleet.replaceAt(5, 3);
+      fleet.expectAt(8, 3, 3, 3, 3);
+      for (int slot = 0; slot < 4; slot++) {
+        fleet.replaceAt(60 + 5 * slot, slot);
+        fleet.expectAt(63 + 5 * slot, 3, 3, 3, 3);
+      }
+    });
   }
 
   private static void simulate(Consumer<Fleet> scenario) {
     Schedules.of(6)
         .on(StoreProfile.values())
         .with(setup -> setup.lasting(Duration.ofSeconds(250)).onlyFaults(-1))
-        .run(
-            sim -> {
-              Fleet fleet = new Fleet(sim, new ShardProgram.Owners(sim, SHARDS));
-              sim.replicas(4, fleet::join);
-              scenario.accept(fleet);
-            });
+        .run(sim -> {
+          Fleet fleet = new Fleet(sim, new ShardProgram.Owners(sim, SHARDS));
+          sim.replicas(4, fleet::join);
+          scenario.accept(fleet);
+        });
   }
 
   private record Fleet(Simulation sim, ShardProgram.Owners owners) {

@@ -209,14 +209,13 @@ enum Defect {
   }
 
   private static DefectHooks sessions(BiFunction<StoreSession, Replica, StoreSession> defect) {
-    return hooks(
-        (real, replica) ->
-            new PassingBackend(real) {
-              @Override
-              StoreSession wrap(StoreSession session) {
-                return defect.apply(session, replica);
-              }
-            });
+    return hooks((real, replica) ->
+        new PassingBackend(real) {
+          @Override
+          StoreSession wrap(StoreSession session) {
+            return defect.apply(session, replica);
+          }
+        });
   }
 
   private static DefectHooks hooks(BiFunction<Backend, Replica, Backend> defect) {

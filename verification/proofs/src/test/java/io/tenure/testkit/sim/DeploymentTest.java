@@ -54,18 +54,16 @@ class DeploymentTest {
   }
 
   private void start(Replica replica) {
-    replica.client(
-        settings ->
-            settings
-                .leaseTtl(Duration.ofMinutes(10))
-                .renewEvery(Duration.ofMinutes(3))
-                .requestTimeout(Duration.ofSeconds(5))
-                .onEvent(
-                    event -> {
-                      if (event instanceof RunInterrupted run) {
-                        interruptions.add(run.times());
-                      }
-                    }));
+    replica.client(settings ->
+        settings
+            .leaseTtl(Duration.ofMinutes(10))
+            .renewEvery(Duration.ofMinutes(3))
+            .requestTimeout(Duration.ofSeconds(5))
+            .onEvent(event -> {
+              if (event instanceof RunInterrupted run) {
+                interruptions.add(run.times());
+              }
+            }));
     SingletonTask.schedule(
         replica.client().leaderLatch("job"),
         deployed,

@@ -53,11 +53,10 @@ final class DueTimes {
   }
 
   void pauseEnds(Optional<String> key, Instant end) {
-    pauses.replaceAll(
-        it ->
-            it.key().equals(key) && it.end().equals(Instant.MAX)
-                ? new Pause(key, it.start(), end)
-                : it);
+    pauses.replaceAll(it ->
+        it.key().equals(key) && it.end().equals(Instant.MAX)
+            ? new Pause(key, it.start(), end)
+            : it);
   }
 
   /** Returns what may still be paused. */
@@ -84,16 +83,15 @@ final class DueTimes {
 
   /** Requires that nothing is missing between the first and the last known time of each key. */
   void requireNoGaps() {
-    known.forEach(
-        (key, times) -> {
-          for (Instant due = times.firstKey();
-              due.isBefore(times.lastKey());
-              due = due.plus(interval)) {
-            if (!times.containsKey(due)) {
-              requireReason(key, due, times.higherEntry(due).getValue());
-            }
-          }
-        });
+    known.forEach((key, times) -> {
+      for (Instant due = times.firstKey();
+          due.isBefore(times.lastKey());
+          due = due.plus(interval)) {
+        if (!times.containsKey(due)) {
+          requireReason(key, due, times.higherEntry(due).getValue());
+        }
+      }
+    });
   }
 
   private void requireReason(String key, Instant due, Duration passedAt) {

@@ -74,17 +74,15 @@ final class FleetClient implements Backend {
 
   void keepLocking(DistributedLock lock, Duration hold, Duration pause, Runnable onGrant) {
     lock.acquireAsync()
-        .thenAccept(
-            lease -> {
-              onGrant.run();
-              after(
-                  hold,
-                  () ->
-                      lease
-                          .releaseAsync()
-                          .thenRun(
-                              () -> after(pause, () -> keepLocking(lock, hold, pause, onGrant))));
-            });
+        .thenAccept(lease -> {
+          onGrant.run();
+          after(
+              hold,
+              () ->
+                  lease
+                      .releaseAsync()
+                      .thenRun(() -> after(pause, () -> keepLocking(lock, hold, pause, onGrant))));
+        });
   }
 
   Scheduler.Cancellable after(Duration delay, Runnable task) {

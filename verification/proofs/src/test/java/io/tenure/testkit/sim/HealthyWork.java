@@ -92,15 +92,14 @@ final class HealthyWork {
   /** Finds the latch by its name, as Spring's endpoint does, which also works for a shard. */
   CompletableFuture<Void> resignInAnotherThread() {
     CompletableFuture<Void> resigned = new CompletableFuture<>();
-    replica.start(
-        () -> {
-          for (LeaderLatch latch : replica.client().latches()) {
-            if (latch.name().equals(lease.name())) {
-              latch.resign();
-            }
-          }
-          return resigned.complete(null);
-        });
+    replica.start(() -> {
+      for (LeaderLatch latch : replica.client().latches()) {
+        if (latch.name().equals(lease.name())) {
+          latch.resign();
+        }
+      }
+      return resigned.complete(null);
+    });
     return resigned;
   }
 

@@ -67,12 +67,9 @@ final class JobCheckProgram implements Consumer<Simulation> {
     handedOver.clear();
     sim.replicas(3, replica -> new Member(sim, replica).begin());
     sim.whenCalm(() -> requireRecentRuns(sim));
-    sim.atEnd(
-        () ->
-            harmed.forEach(
-                (term, how) ->
-                    sim.require(
-                        "a handover harms no run", !handedOver.contains(term), term + ": " + how)));
+    sim.atEnd(() ->
+        harmed.forEach((term, how) ->
+            sim.require("a handover harms no run", !handedOver.contains(term), term + ": " + how)));
   }
 
   private void requireRecentRuns(Simulation sim) {

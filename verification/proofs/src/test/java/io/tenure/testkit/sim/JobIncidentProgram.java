@@ -151,14 +151,13 @@ final class JobIncidentProgram implements Consumer<Simulation> {
       }
       lastSuccess
           .filter(it -> it.token().equals(token) && !it.due().equals(due))
-          .ifPresent(
-              previous -> {
-                sim.sometimes("fixed delays kept");
-                sim.require(
-                    "a fixed delay counts from the end of a run",
-                    !due.isBefore(previous.time().plus(INTERVAL)),
-                    due + " follows " + previous);
-              });
+          .ifPresent(previous -> {
+            sim.sometimes("fixed delays kept");
+            sim.require(
+                "a fixed delay counts from the end of a run",
+                !due.isBefore(previous.time().plus(INTERVAL)),
+                due + " follows " + previous);
+          });
     }
 
     private void overrun(Replica replica) throws InterruptedException {

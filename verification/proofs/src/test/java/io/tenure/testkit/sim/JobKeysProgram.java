@@ -185,11 +185,10 @@ final class JobKeysProgram implements Consumer<Simulation> {
       status
           .lastRun()
           .filter(run -> run.outcome() == JobRun.Outcome.SUCCEEDED)
-          .ifPresent(
-              run -> {
-                recorded.add(new Run(key, run.due()));
-                sim.sometimes("runs of keys recorded");
-              });
+          .ifPresent(run -> {
+            recorded.add(new Run(key, run.due()));
+            sim.sometimes("runs of keys recorded");
+          });
       Tenant tenant = tenants.get(key);
       if (tenant != null
           && status.nextDue().filter(due -> !due.isAfter(tenant.anchor)).isPresent()) {
@@ -198,13 +197,12 @@ final class JobKeysProgram implements Consumer<Simulation> {
     }
 
     void requireOwedRuns() {
-      tenants.forEach(
-          (key, tenant) -> {
-            if (tenant.isOwed && table.containsKey(key)) {
-              sim.sometimes("owed runs checked");
-              sim.require("no run of a key is lost", tenant.hasRun, key + " at " + tenant.anchor);
-            }
-          });
+      tenants.forEach((key, tenant) -> {
+        if (tenant.isOwed && table.containsKey(key)) {
+          sim.sometimes("owed runs checked");
+          sim.require("no run of a key is lost", tenant.hasRun, key + " at " + tenant.anchor);
+        }
+      });
     }
   }
 }

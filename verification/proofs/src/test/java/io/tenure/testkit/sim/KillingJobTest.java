@@ -41,14 +41,12 @@ class KillingJobTest {
   }
 
   private void schedule(World world, Replica replica) {
-    replica.client(
-        settings ->
-            settings.onEvent(
-                event -> {
-                  if (event instanceof CoordinationEvent.RunSkipped run) {
-                    skipped.add(run.due());
-                  }
-                }));
+    replica.client(settings ->
+        settings.onEvent(event -> {
+          if (event instanceof CoordinationEvent.RunSkipped run) {
+            skipped.add(run.due());
+          }
+        }));
     SingletonTask.schedule(
         replica.client().leaderLatch("hungry"),
         Schedule.every(HOUR),
@@ -62,10 +60,9 @@ class KillingJobTest {
   private static void restart(World world, Replica replica) {
     world.slots().stream()
         .filter(slot -> slot.present() == replica)
-        .forEach(
-            slot -> {
-              slot.crash();
-              world.eventLoop().after(Duration.ofSeconds(5).toNanos(), slot::begin);
-            });
+        .forEach(slot -> {
+          slot.crash();
+          world.eventLoop().after(Duration.ofSeconds(5).toNanos(), slot::begin);
+        });
   }
 }

@@ -92,18 +92,17 @@ final class LatchProgram implements Consumer<Simulation> {
         return;
       }
       leaving = true;
-      replica.start(
-          () -> {
-            giveUp();
-            latch.close();
-            closed = true;
-            sim.sometimes("latches closed");
-            replica.sleep(Duration.ofMillis(replica.random().nextInt(5_000)));
-            if (!replica.isEnding()) {
-              new Candidacy(sim, replica, ledger, all).stand();
-            }
-            return true;
-          });
+      replica.start(() -> {
+        giveUp();
+        latch.close();
+        closed = true;
+        sim.sometimes("latches closed");
+        replica.sleep(Duration.ofMillis(replica.random().nextInt(5_000)));
+        if (!replica.isEnding()) {
+          new Candidacy(sim, replica, ledger, all).stand();
+        }
+        return true;
+      });
     }
 
     private void checkOrder(boolean inOrder, String what, Lease lease) {

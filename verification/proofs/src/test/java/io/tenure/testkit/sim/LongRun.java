@@ -108,9 +108,8 @@ final class LongRun {
     out.println();
     out.println("| Program | Schedules | Schedules/s/core | Schedules/CPU s |");
     out.println("|---|---|---|---|");
-    perProgram.forEach(
-        (program, totals) ->
-            rate(out, program.toString(), totals, nanos.get(program), cpuNanos.get(program)));
+    perProgram.forEach((program, totals) ->
+        rate(out, program.toString(), totals, nanos.get(program), cpuNanos.get(program)));
     rate(out, "All", all, sum(nanos), sum(cpuNanos));
     out.println();
     out.println("| Fault | Times |");
@@ -123,14 +122,13 @@ final class LongRun {
 
   private String seeds() {
     StringBuilder text = new StringBuilder();
-    perProgram.forEach(
-        (program, totals) ->
-            text.append(text.isEmpty() ? "" : ", ")
-                .append(program)
-                .append(' ')
-                .append(first)
-                .append(" to ")
-                .append(first + totals.schedules / StoreProfile.values().length - 1));
+    perProgram.forEach((program, totals) ->
+        text.append(text.isEmpty() ? "" : ", ")
+            .append(program)
+            .append(' ')
+            .append(first)
+            .append(" to ")
+            .append(first + totals.schedules / StoreProfile.values().length - 1));
     return text.toString();
   }
 

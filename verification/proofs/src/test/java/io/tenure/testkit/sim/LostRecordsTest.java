@@ -99,14 +99,12 @@ class LostRecordsTest {
     private void schedule(Replica replica) {
       replicas.add(replica);
       replica
-          .client(
-              settings ->
-                  settings.onEvent(
-                      event -> {
-                        if (event instanceof CoordinationEvent.RunsMissed runs) {
-                          missed.addAll(runs.missed());
-                        }
-                      }))
+          .client(settings ->
+              settings.onEvent(event -> {
+                if (event instanceof CoordinationEvent.RunsMissed runs) {
+                  missed.addAll(runs.missed());
+                }
+              }))
           .onJobEvent(
               event -> restorations += event.equals(new JobEvent.RecordsLost(JOB, true)) ? 1 : 0);
       replica
@@ -152,15 +150,13 @@ class LostRecordsTest {
         @Override
         public CompletionStage<Optional<Versioned>> get(String key) {
           return super.get(key)
-              .thenApply(
-                  cell -> {
-                    if (isLost && !knows) {
-                      knows = true;
-                      throw new StoreException(
-                          StoreException.Outcome.STORE_REGRESSED, "data was lost");
-                    }
-                    return cell;
-                  });
+              .thenApply(cell -> {
+                if (isLost && !knows) {
+                  knows = true;
+                  throw new StoreException(StoreException.Outcome.STORE_REGRESSED, "data was lost");
+                }
+                return cell;
+              });
         }
       };
     }

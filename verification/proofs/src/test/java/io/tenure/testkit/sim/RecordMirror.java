@@ -60,10 +60,8 @@ final class RecordMirror {
   boolean blocksOthers(String session) {
     StoredSession stored = sessions.get(session);
     return stored.entries().stream()
-        .flatMap(
-            entry ->
-                world.store().entries(entry.queue()).stream()
-                    .filter(it -> it.order() > entry.order()))
+        .flatMap(entry ->
+            world.store().entries(entry.queue()).stream().filter(it -> it.order() > entry.order()))
         .map(entry -> SimulatedStore.owner(entry.session()))
         .anyMatch(owner -> owner != stored.owner() && !owner.isDead() && !owner.isEnding());
   }

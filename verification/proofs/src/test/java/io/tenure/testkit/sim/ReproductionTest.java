@@ -40,9 +40,8 @@ class ReproductionTest {
                             .client()
                             .lock("accounts")
                             .acquireAsync()
-                            .thenAccept(
-                                lease ->
-                                    replica.after(Duration.ofSeconds(3), lease::releaseAsync))));
+                            .thenAccept(lease ->
+                                replica.after(Duration.ofSeconds(3), lease::releaseAsync))));
 
     assertThat(result.counts()).containsKey("grants");
   }
@@ -120,9 +119,8 @@ class ReproductionTest {
                               .client()
                               .lock(name)
                               .acquireAsync()
-                              .thenAccept(
-                                  lease ->
-                                      replica.after(Duration.ofSeconds(40), lease::releaseAsync));
+                              .thenAccept(lease ->
+                                  replica.after(Duration.ofSeconds(40), lease::releaseAsync));
                         }));
 
     // The lock twice, and the election at least once: the other candidate may be closed before.
@@ -143,11 +141,10 @@ class ReproductionTest {
                             sim.replicas(
                                 1,
                                 replica ->
-                                    replica.start(
-                                        () -> {
-                                          replica.sleep(Duration.ofSeconds(1));
-                                          throw new IllegalStateException("for this test");
-                                        }))));
+                                    replica.start(() -> {
+                                      replica.sleep(Duration.ofSeconds(1));
+                                      throw new IllegalStateException("for this test");
+                                    }))));
 
     assertThat(failure.check()).isEqualTo("no exception");
     assertThat(failure).hasMessageContaining("for this test");

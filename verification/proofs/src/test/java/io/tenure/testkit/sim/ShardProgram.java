@@ -18,13 +18,12 @@ final class ShardProgram implements Consumer<Simulation> {
   public void accept(Simulation sim) {
     Owners owners = new Owners(sim, SHARDS);
     sim.replicas(3, owners::start);
-    sim.whenCalm(
-        () -> {
-          // A replica that has rejoined may still be on probation.
-          Duration probation = sim.world().clientSettings().ttl().multipliedBy(3);
-          sim.world().eventLoop().runUntil(sim.now().plus(probation).toNanos());
-          owners.requireBalance();
-        });
+    sim.whenCalm(() -> {
+      // A replica that has rejoined may still be on probation.
+      Duration probation = sim.world().clientSettings().ttl().multipliedBy(3);
+      sim.world().eventLoop().runUntil(sim.now().plus(probation).toNanos());
+      owners.requireBalance();
+    });
   }
 
   /** Which process works on which shard. */

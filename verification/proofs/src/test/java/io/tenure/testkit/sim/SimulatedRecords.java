@@ -176,13 +176,12 @@ final class SimulatedRecords {
     public Map<String, Stored> read(Map<String, Long> knownTags) {
       requireSameServer();
       Map<String, Stored> found = new HashMap<>();
-      knownTags.forEach(
-          (key, tag) -> {
-            Stored stored = records.get(key);
-            if (stored != null) {
-              found.put(key, stored.tag() == tag ? new Stored(tag, new byte[0]) : stored);
-            }
-          });
+      knownTags.forEach((key, tag) -> {
+        Stored stored = records.get(key);
+        if (stored != null) {
+          found.put(key, stored.tag() == tag ? new Stored(tag, new byte[0]) : stored);
+        }
+      });
       return found;
     }
 

@@ -68,12 +68,11 @@ class SimulatedTestTest {
 
     private static void requireNoCrash(Simulation sim) {
       sim.replicas(3, replica -> {});
-      sim.atEnd(
-          () ->
-              sim.require(
-                  "no replica crashes",
-                  sim.world().faults().stream().noneMatch(it -> it.kind() == FaultKind.CRASH),
-                  "one has"));
+      sim.atEnd(() ->
+          sim.require(
+              "no replica crashes",
+              sim.world().faults().stream().noneMatch(it -> it.kind() == FaultKind.CRASH),
+              "one has"));
     }
 
     @SimulatedTest(schedules = 2, sometimes = "the point")
@@ -195,12 +194,11 @@ class SimulatedTestTest {
   @Test
   void aFailedAssertionIsTheCauseOfAFailure() {
     assertThat(failure("failAnAssertion"))
-        .hasValueSatisfying(
-            failure ->
-                assertThat(failure)
-                    .isInstanceOf(SimulationFailure.class)
-                    .hasMessageStartingWith("no exception: a check threw ")
-                    .hasCauseInstanceOf(AssertionError.class));
+        .hasValueSatisfying(failure ->
+            assertThat(failure)
+                .isInstanceOf(SimulationFailure.class)
+                .hasMessageStartingWith("no exception: a check threw ")
+                .hasCauseInstanceOf(AssertionError.class));
   }
 
   @Test

@@ -41,11 +41,10 @@ class SimulationTest {
 
   static Stream<Arguments> programsAndStores() {
     return Stream.of(Program.values())
-        .flatMap(
-            program ->
-                Stream.of(StoreProfile.values())
-                    .filter(profile -> SCHEDULES >= LONG || profile == storeOf(program))
-                    .map(profile -> Arguments.of(program, profile)));
+        .flatMap(program ->
+            Stream.of(StoreProfile.values())
+                .filter(profile -> SCHEDULES >= LONG || profile == storeOf(program))
+                .map(profile -> Arguments.of(program, profile)));
   }
 
   private static StoreProfile storeOf(Program program) {
@@ -66,10 +65,9 @@ class SimulationTest {
         totals.schedules * 1e9 / (System.nanoTime() - beganNanos) / Sweep.cores(),
         totals.hash,
         new TreeMap<>(totals.counts));
-    totals.failures.forEach(
-        failure -> {
-          throw failure;
-        });
+    totals.failures.forEach(failure -> {
+      throw failure;
+    });
     assertThat(totals.counts)
         .containsKeys(
             "grants after waiting",

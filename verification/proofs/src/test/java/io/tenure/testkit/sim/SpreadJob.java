@@ -164,11 +164,9 @@ final class SpreadJob {
   private List<Candidate> queue() {
     return sim.world().store().view(QueueNames.election(name), Detail.PAYLOADS).entries().stream()
         .map(entry -> entry.payload().orElseThrow())
-        .map(
-            payload ->
-                new Candidate(
-                    Identity.decode(payload).id(),
-                    Identity.number(payload, Identity.RANK).orElse(0L)))
+        .map(payload ->
+            new Candidate(
+                Identity.decode(payload).id(), Identity.number(payload, Identity.RANK).orElse(0L)))
         .toList();
   }
 

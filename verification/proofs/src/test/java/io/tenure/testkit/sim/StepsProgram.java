@@ -33,16 +33,15 @@ final class StepsProgram implements Consumer<Simulation> {
   public void accept(Simulation sim) {
     NAMES.forEach(name -> ledgers.put(name, new Ledger(sim, name)));
     sim.replicas(3, this::start);
-    sim.whenCalm(
-        () -> {
-          isCalm = true;
-          Duration recovery = HANGS.plus(sim.world().clientSettings().ttl().multipliedBy(3));
-          sim.world().eventLoop().runUntil(sim.now().plus(recovery).toNanos());
-          sim.require(
-              "every task and shard makes steps",
-              begunWhenCalm.containsAll(NAMES),
-              "only " + begunWhenCalm + " have");
-        });
+    sim.whenCalm(() -> {
+      isCalm = true;
+      Duration recovery = HANGS.plus(sim.world().clientSettings().ttl().multipliedBy(3));
+      sim.world().eventLoop().runUntil(sim.now().plus(recovery).toNanos());
+      sim.require(
+          "every task and shard makes steps",
+          begunWhenCalm.containsAll(NAMES),
+          "only " + begunWhenCalm + " have");
+    });
   }
 
   private void start(Replica replica) {

@@ -132,13 +132,12 @@ final class Sweep {
     @Override
     public CompletionStage<Duration> heartbeat() {
       return real.heartbeat()
-          .thenApply(
-              validity -> {
-                LeaseChecks leaseChecks = replica.simulation().world().leaseChecks();
-                Duration left = leaseChecks.querying(() -> replica.client().health().remaining());
-                totals.addMargin((double) left.toNanos() / (double) ttl().toNanos());
-                return validity;
-              });
+          .thenApply(validity -> {
+            LeaseChecks leaseChecks = replica.simulation().world().leaseChecks();
+            Duration left = leaseChecks.querying(() -> replica.client().health().remaining());
+            totals.addMargin((double) left.toNanos() / (double) ttl().toNanos());
+            return validity;
+          });
     }
   }
 }

@@ -105,12 +105,11 @@ final class TaskProgram implements Consumer<Simulation> {
       left = true;
       latch.close();
       sim.sometimes("latches closed");
-      sim.whenCalm(
-          () ->
-              sim.require(
-                  "a closed latch does not lead",
-                  replica.isDead() || !latch.isLeader(),
-                  replica.name() + " has closed " + latch));
+      sim.whenCalm(() ->
+          sim.require(
+              "a closed latch does not lead",
+              replica.isDead() || !latch.isLeader(),
+              replica.name() + " has closed " + latch));
       replica.sleep(Duration.ofMillis(replica.random().nextInt(5_000)));
       if (!replica.isEnding()) {
         new Host(sim, replica, ledger).begin();

@@ -36,14 +36,13 @@ class UnequalClientsSimulationTest {
         Schedules.of(60)
             .on(StoreProfile.values())
             .with(setup -> setup.lasting(LASTING).onlyFaults(-1))
-            .run(
-                sim -> {
-                  SplittableRandom random = sim.random();
-                  List<Client> clients =
-                      Stream.generate(() -> draw(random)).limit(random.nextInt(2, 7)).toList();
-                  Checks checks = new Checks(sim, LockLoad.start(sim, clients), new HashMap<>());
-                  checks.look();
-                });
+            .run(sim -> {
+              SplittableRandom random = sim.random();
+              List<Client> clients =
+                  Stream.generate(() -> draw(random)).limit(random.nextInt(2, 7)).toList();
+              Checks checks = new Checks(sim, LockLoad.start(sim, clients), new HashMap<>());
+              checks.look();
+            });
 
     assertThat(counts)
         .containsKeys("inherited exclusive entries", "inherited shared entries", "patient calls");

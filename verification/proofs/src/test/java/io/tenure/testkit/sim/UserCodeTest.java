@@ -31,12 +31,11 @@ class UserCodeTest {
         sim.replicas(
             1,
             replica ->
-                replica.start(
-                    () -> {
-                      body.run(replica);
-                      sim.sometimes("returned");
-                      return true;
-                    }));
+                replica.start(() -> {
+                  body.run(replica);
+                  sim.sometimes("returned");
+                  return true;
+                }));
   }
 
   private static Consumer<Simulation> inATaskWhenInterrupted(Body body) {
@@ -109,11 +108,10 @@ class UserCodeTest {
     Consumer<Simulation> fifteen =
         inATaskWhenInterrupted(replica -> sleepAllOf(replica, Duration.ofSeconds(15)));
 
-    assertPasses(
-        sim -> {
-          sim.workStopsWithin(Duration.ofSeconds(16));
-          fifteen.accept(sim);
-        });
+    assertPasses(sim -> {
+      sim.workStopsWithin(Duration.ofSeconds(16));
+      fifteen.accept(sim);
+    });
     assertFails(
         "work stops with its lease",
         sim -> {
@@ -125,29 +123,25 @@ class UserCodeTest {
   @Test
   void theEntryOfALostLeaseMayWaitForWorkThatHasOutlastedItsDrain() {
     assertPasses(
-        inAThread(
-            replica -> {
-              replica.simulation().workStopsWithin(Duration.ofMinutes(2));
-              LeaderLatch latch =
-                  replica.client().leaderLatch("a").drainWithin(Duration.ofMinutes(1));
-              SingletonTask.start(
-                  latch,
-                  lease ->
-                      sleepAllOf(
-                          replica, Duration.ofSeconds(110).minus(replica.simulation().now())));
-              replica.sleep(SECOND);
-              latch.resign();
-            }));
+        inAThread(replica -> {
+          replica.simulation().workStopsWithin(Duration.ofMinutes(2));
+          LeaderLatch latch = replica.client().leaderLatch("a").drainWithin(Duration.ofMinutes(1));
+          SingletonTask.start(
+              latch,
+              lease ->
+                  sleepAllOf(replica, Duration.ofSeconds(110).minus(replica.simulation().now())));
+          replica.sleep(SECOND);
+          latch.resign();
+        }));
   }
 
   @Test
   void aPauseDoesNotCountTowardsTheTimeToReturn() {
     assertPasses(
-        inATaskWhenInterrupted(
-            replica -> {
-              replica.pause(Duration.ofSeconds(30).toNanos());
-              sleepAllOf(replica, Duration.ofSeconds(35));
-            }));
+        inATaskWhenInterrupted(replica -> {
+          replica.pause(Duration.ofSeconds(30).toNanos());
+          sleepAllOf(replica, Duration.ofSeconds(35));
+        }));
   }
 
   @Test
@@ -158,48 +152,45 @@ class UserCodeTest {
   @Test
   void aThreadMayEndByTheCloseOfItsClient() {
     assertPasses(
-        inAThread(
-            replica -> {
-              while (true) {
-                try (Lease lease = replica.client().lock("a").acquire()) {
-                  replica.sleep(SECOND);
-                }
-              }
-            }));
+        inAThread(replica -> {
+          while (true) {
+            try (Lease lease = replica.client().lock("a").acquire()) {
+              replica.sleep(SECOND);
+            }
+          }
+        }));
   }
 
   @Test
   void theThreadThatClosesAClientForItsTaskIsNotTheLeadersWork() {
-    assertPasses(
-        sim ->
-            sim.replicas(
-                1,
-                replica ->
-                    SingletonTask.start(
-                        replica.client().leaderLatch("a"),
-                        lease -> {
-                          replica.client().close();
-                          replica.sleep(Duration.ofHours(1));
-                        })));
+    assertPasses(sim ->
+        sim.replicas(
+            1,
+            replica ->
+                SingletonTask.start(
+                    replica.client().leaderLatch("a"),
+                    lease -> {
+                      replica.client().close();
+                      replica.sleep(Duration.ofHours(1));
+                    })));
   }
 
   @Test
   void aThreadWaitsForAnAnswerInSimulatedTime() {
     Consumer<Simulation> scenario =
-        inAThread(
-            replica -> {
-              assertThat(replica.await(replica.call(() -> 42), SECOND)).isEqualTo(42);
-              assertThatExceptionOfType(ExecutionException.class)
-                  .isThrownBy(() -> replica.await(replica.call(this::refused), SECOND))
-                  .withCauseInstanceOf(IllegalStateException.class);
-              Duration before = replica.simulation().now();
-              assertThatExceptionOfType(TimeoutException.class)
-                  .isThrownBy(() -> replica.await(new CompletableFuture<>(), SECOND));
-              assertThat(replica.simulation().now()).isEqualTo(before.plus(SECOND));
-              Thread.currentThread().interrupt();
-              assertThatExceptionOfType(InterruptedException.class)
-                  .isThrownBy(() -> replica.await(new CompletableFuture<>(), SECOND));
-            });
+        inAThread(replica -> {
+          assertThat(replica.await(replica.call(() -> 42), SECOND)).isEqualTo(42);
+          assertThatExceptionOfType(ExecutionException.class)
+              .isThrownBy(() -> replica.await(replica.call(this::refused), SECOND))
+              .withCauseInstanceOf(IllegalStateException.class);
+          Duration before = replica.simulation().now();
+          assertThatExceptionOfType(TimeoutException.class)
+              .isThrownBy(() -> replica.await(new CompletableFuture<>(), SECOND));
+          assertThat(replica.simulation().now()).isEqualTo(before.plus(SECOND));
+          Thread.currentThread().interrupt();
+          assertThatExceptionOfType(InterruptedException.class)
+              .isThrownBy(() -> replica.await(new CompletableFuture<>(), SECOND));
+        });
 
     assertThat(CALM.run(1, scenario).counts())
         .containsEntry("returned", 1L)
@@ -214,12 +205,10 @@ class UserCodeTest {
   void anAssertionThatFailsInAServiceIsTheCauseOfTheFailure() {
     AssertionError error = new AssertionError("for this test");
     Consumer<Simulation> scenario =
-        inAThread(
-            replica ->
-                replica.call(
-                    () -> {
-                      throw error;
-                    }));
+        inAThread(replica ->
+            replica.call(() -> {
+              throw error;
+            }));
 
     assertThatExceptionOfType(SimulationFailure.class)
         .isThrownBy(() -> CALM.run(1, scenario))

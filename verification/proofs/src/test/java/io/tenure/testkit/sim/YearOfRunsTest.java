@@ -68,12 +68,11 @@ class YearOfRunsTest {
 
   private void schedule(Replica replica) {
     // Longer than usual, since a year has many renewals.
-    replica.client(
-        settings ->
-            settings
-                .leaseTtl(Duration.ofMinutes(10))
-                .renewEvery(Duration.ofMinutes(3))
-                .requestTimeout(Duration.ofSeconds(5)));
+    replica.client(settings ->
+        settings
+            .leaseTtl(Duration.ofMinutes(10))
+            .renewEvery(Duration.ofMinutes(3))
+            .requestTimeout(Duration.ofSeconds(5)));
     SingletonTask.schedule(
         replica.client().leaderLatch("nightly"),
         YearOfRunsTest::nextNight,

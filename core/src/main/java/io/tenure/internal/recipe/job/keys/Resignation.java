@@ -167,19 +167,18 @@ final class Resignation {
 
   /** Returns a clause that says when the leader resigns, or empty if no key is barred. */
   Optional<String> condition() {
-    return obstacle.map(
-        it ->
-            switch (it) {
-              case UNREAD_KEYS -> "it has read all keys";
-              case YOUNG_TERM ->
-                  "its term has lasted "
-                      + Durations.format(Duration.ofNanos(fullTermNanos()))
-                      + ", or "
-                      + Durations.format(Duration.ofNanos(shortTermNanos()))
-                      + " if a stuck call has returned and no key runs";
-              case FUNCTION -> "the function for the schedules has answered";
-              case ATTEMPTS -> "no other key has an attempt in progress";
-            });
+    return obstacle.map(it ->
+        switch (it) {
+          case UNREAD_KEYS -> "it has read all keys";
+          case YOUNG_TERM ->
+              "its term has lasted "
+                  + Durations.format(Duration.ofNanos(fullTermNanos()))
+                  + ", or "
+                  + Durations.format(Duration.ofNanos(shortTermNanos()))
+                  + " if a stuck call has returned and no key runs";
+          case FUNCTION -> "the function for the schedules has answered";
+          case ATTEMPTS -> "no other key has an attempt in progress";
+        });
   }
 
   private boolean is(Obstacle which) {

@@ -38,12 +38,11 @@ public final class MixedKindsCheck {
 
   /** Reads the candidates, and repeats that while they are mixed. Any thread may call it. */
   public void check() {
-    context.lane.execute(
-        () -> {
-          if (isOpen()) {
-            context.readElection(name, view -> show(view.entries()), e -> checkLater());
-          }
-        });
+    context.lane.execute(() -> {
+      if (isOpen()) {
+        context.readElection(name, view -> show(view.entries()), e -> checkLater());
+      }
+    });
   }
 
   private void show(List<Entry> candidates) {

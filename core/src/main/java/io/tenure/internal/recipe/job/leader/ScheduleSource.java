@@ -83,14 +83,13 @@ public final class ScheduleSource<T> implements AutoCloseable {
 
   /** Asks for the first answer. Any thread may call this method. */
   public void start() {
-    context.lane.execute(
-        () -> {
-          if (!isClosed && !hasAnswered) {
-            watch.awaitFirstAnswer(term);
-            slow = context.after(SLOW_NANOS, () -> explain("has not answered yet"));
-            begin();
-          }
-        });
+    context.lane.execute(() -> {
+      if (!isClosed && !hasAnswered) {
+        watch.awaitFirstAnswer(term);
+        slow = context.after(SLOW_NANOS, () -> explain("has not answered yet"));
+        begin();
+      }
+    });
   }
 
   /** Returns why the first answer is missing, if it is. Any thread may call this method. */
@@ -135,12 +134,11 @@ public final class ScheduleSource<T> implements AutoCloseable {
 
   /** Calls the function, after any call in progress has ended. Any thread may call this method. */
   public void reload() {
-    context.lane.execute(
-        () -> {
-          // The failures of earlier requests must not delay the retries of this one.
-          backoff.reset();
-          begin();
-        });
+    context.lane.execute(() -> {
+      // The failures of earlier requests must not delay the retries of this one.
+      backoff.reset();
+      begin();
+    });
   }
 
   private void begin() {
@@ -235,16 +233,15 @@ public final class ScheduleSource<T> implements AutoCloseable {
   /** Interrupts a call in progress, and does not wait for it. Any thread may call this method. */
   @Override
   public void close() {
-    context.lane.execute(
-        () -> {
-          if (!isClosed) {
-            isClosed = true;
-            timer.cancel();
-            slow.cancel();
-            watch.stopWaiting(term);
-            context.problems.clear(problem);
-            caller.ifPresent(Thread::interrupt);
-          }
-        });
+    context.lane.execute(() -> {
+      if (!isClosed) {
+        isClosed = true;
+        timer.cancel();
+        slow.cancel();
+        watch.stopWaiting(term);
+        context.problems.clear(problem);
+        caller.ifPresent(Thread::interrupt);
+      }
+    });
   }
 }

@@ -58,17 +58,16 @@ final class KeyWarnings {
    * @param writer logs the line at its usual level, if the limit allows that
    */
   void write(Kind kind, String line, Runnable writer) {
-    context.lane.execute(
-        () -> {
-          Period period = periods.computeIfAbsent(kind, this::begin);
-          period.lines++;
-          period.lastLine = line;
-          if (period.lines <= LINES) {
-            writer.run();
-          } else {
-            log.debug("{}", line);
-          }
-        });
+    context.lane.execute(() -> {
+      Period period = periods.computeIfAbsent(kind, this::begin);
+      period.lines++;
+      period.lastLine = line;
+      if (period.lines <= LINES) {
+        writer.run();
+      } else {
+        log.debug("{}", line);
+      }
+    });
   }
 
   private Period begin(Kind kind) {

@@ -238,20 +238,18 @@ public final class StatusPublisher {
     String key = id.cell(CellKind.RUNS);
     return cells
         .getAsync(key)
-        .thenCompose(
-            cell ->
-                StatusRecord.of(cell)
-                    .map(earlier -> earlier.after(run).encode())
-                    .map(next -> cells.compareAndSwapAsync(key, StoredCells.expecting(cell), next))
-                    .orElseGet(() -> CompletableFuture.completedFuture(null)))
-        .exceptionally(
-            e -> {
-              log.warn(
-                  "{}: operators may not see that its run is stuck: {}",
-                  id,
-                  Causes.message(Stages.unwrap(e)));
-              return null;
-            });
+        .thenCompose(cell ->
+            StatusRecord.of(cell)
+                .map(earlier -> earlier.after(run).encode())
+                .map(next -> cells.compareAndSwapAsync(key, StoredCells.expecting(cell), next))
+                .orElseGet(() -> CompletableFuture.completedFuture(null)))
+        .exceptionally(e -> {
+          log.warn(
+              "{}: operators may not see that its run is stuck: {}",
+              id,
+              Causes.message(Stages.unwrap(e)));
+          return null;
+        });
   }
 
   private void warn(String reason) {

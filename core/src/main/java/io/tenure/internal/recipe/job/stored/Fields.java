@@ -82,12 +82,11 @@ final class Fields {
   public String toString() {
     StringBuilder text = new StringBuilder(format);
     // Colons are not escaped, so that an operator can read the times.
-    values.forEach(
-        (key, value) ->
-            text.append(' ')
-                .append(key)
-                .append('=')
-                .append(URLEncoder.encode(value, UTF_8).replace("%3A", ":")));
+    values.forEach((key, value) ->
+        text.append(' ')
+            .append(key)
+            .append('=')
+            .append(URLEncoder.encode(value, UTF_8).replace("%3A", ":")));
     return text.toString();
   }
 }

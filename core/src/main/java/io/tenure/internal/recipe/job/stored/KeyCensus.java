@@ -95,15 +95,14 @@ public record KeyCensus(
   static Optional<KeyCensus> decode(Fields fields) {
     return fields
         .text("keys")
-        .map(
-            count ->
-                new KeyCensus(
-                    Integer.parseInt(count),
-                    decode(fields, "keys.failing"),
-                    decode(fields, "keys.stuck"),
-                    decode(fields, "keys.paused"),
-                    decode(fields, "keys.running"),
-                    fields.text("keys.stuck.wait")));
+        .map(count ->
+            new KeyCensus(
+                Integer.parseInt(count),
+                decode(fields, "keys.failing"),
+                decode(fields, "keys.stuck"),
+                decode(fields, "keys.paused"),
+                decode(fields, "keys.running"),
+                fields.text("keys.stuck.wait")));
   }
 
   /** Records of early builds name only the failing keys, and count the running ones. */

@@ -159,14 +159,13 @@ public record StatusRecord(
         .putIfPresent("success.duration", success.map(Success::duration))
         .putIfPresent("next", nextDue);
     lastFailure.ifPresent(run -> put(fields, FAILURE, run));
-    phase.ifPresent(
-        it ->
-            fields
-                .put("open.due", it.run().due())
-                .put("open.starts", it.run().starts())
-                .put("open.manual", it.run().manual())
-                .putIfPresent("open.began", it.began())
-                .putIfPresent("open.retry", it.retry()));
+    phase.ifPresent(it ->
+        fields
+            .put("open.due", it.run().due())
+            .put("open.starts", it.run().starts())
+            .put("open.manual", it.run().manual())
+            .putIfPresent("open.began", it.began())
+            .putIfPresent("open.retry", it.retry()));
     keys.ifPresent(it -> it.putInto(fields));
     standstill.ifPresent(
         it -> fields.put("standstill", it.reason()).put("standstill.token", it.token()));
@@ -228,16 +227,15 @@ public record StatusRecord(
   private static Optional<JobRun> run(Fields fields, String prefix) {
     return fields
         .time(prefix + "due")
-        .map(
-            due ->
-                new JobRun(
-                    due,
-                    Instant.parse(fields.required(prefix + "started")),
-                    Duration.parse(fields.required(prefix + "duration")),
-                    fields.required(prefix + "replica"),
-                    Integer.parseInt(fields.required(prefix + "attempt")),
-                    Boolean.parseBoolean(fields.required(prefix + "manual")),
-                    JobRun.Outcome.valueOf(fields.required(prefix + "outcome")),
-                    fields.text(prefix + "error")));
+        .map(due ->
+            new JobRun(
+                due,
+                Instant.parse(fields.required(prefix + "started")),
+                Duration.parse(fields.required(prefix + "duration")),
+                fields.required(prefix + "replica"),
+                Integer.parseInt(fields.required(prefix + "attempt")),
+                Boolean.parseBoolean(fields.required(prefix + "manual")),
+                JobRun.Outcome.valueOf(fields.required(prefix + "outcome")),
+                fields.text(prefix + "error")));
   }
 }

@@ -69,13 +69,12 @@ public final class FencedJobProcessor implements SmartInstantiationAwareBeanPost
     Class<?> type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean));
     Set<Method> jobs = new HashSet<>();
     AnnotatedMethods.of(type, LeaderScheduled.class)
-        .forEach(
-            (method, job) -> {
-              if (isFencedInCalls(method, job)) {
-                obstacle(bean.getClass(), beanName, method)
-                    .ifPresentOrElse(why -> warn(method, why), () -> jobs.add(method));
-              }
-            });
+        .forEach((method, job) -> {
+          if (isFencedInCalls(method, job)) {
+            obstacle(bean.getClass(), beanName, method)
+                .ifPresentOrElse(why -> warn(method, why), () -> jobs.add(method));
+          }
+        });
     if (jobs.isEmpty()) {
       return bean;
     }
@@ -168,9 +167,8 @@ public final class FencedJobProcessor implements SmartInstantiationAwareBeanPost
   private static boolean bypassesProxy(Method method) {
     return Modifier.isPrivate(method.getModifiers())
         ? Stream.of(method.getAnnotations())
-            .anyMatch(
-                annotation ->
-                    !annotation.annotationType().getName().startsWith("jakarta.annotation."))
+            .anyMatch(annotation ->
+                !annotation.annotationType().getName().startsWith("jakarta.annotation."))
         : Modifier.isFinal(method.getModifiers());
   }
 

@@ -96,9 +96,8 @@ final class JobCall extends ReflectiveMethodInvocation {
               proxy, method, target.getClass());
       List<Object> here =
           advice.stream()
-              .filter(
-                  each ->
-                      !(each instanceof AsyncExecutionInterceptor || each instanceof FencedCall))
+              .filter(each ->
+                  !(each instanceof AsyncExecutionInterceptor || each instanceof FencedCall))
               .toList();
       if (here.size() < advice.size()) {
         return new JobCall(bean, target, method, arguments, here).proceed();

@@ -64,19 +64,17 @@ final class ObservedAttempt {
             .observation(
                 null, new DefaultScheduledTaskObservationConvention(), () -> context, registry)
             .highCardinalityKeyValue("tenure.job", job);
-    observation.<Throwable>observeChecked(
-        () -> {
-          try {
-            attempt.run(Map.of(REACTOR_KEY, observation));
-            CurrentAttempt.judge()
-                .ifPresentOrElse(observation::error, () -> context.setComplete(true));
-          } catch (Throwable e) {
-            if (!(e instanceof InterruptedException)) {
-              logFailure(key, e);
-            }
-            throw e;
-          }
-        });
+    observation.<Throwable>observeChecked(() -> {
+      try {
+        attempt.run(Map.of(REACTOR_KEY, observation));
+        CurrentAttempt.judge().ifPresentOrElse(observation::error, () -> context.setComplete(true));
+      } catch (Throwable e) {
+        if (!(e instanceof InterruptedException)) {
+          logFailure(key, e);
+        }
+        throw e;
+      }
+    });
   }
 
   private void logFailure(Optional<String> key, Throwable failure) {

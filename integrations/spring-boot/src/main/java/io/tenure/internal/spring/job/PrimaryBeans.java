@@ -89,11 +89,10 @@ final class PrimaryBeans {
     Map<String, DataSource> created = KnownBeans.created(beans, DataSource.class);
     List<String> names = KnownBeans.names(beans, DataSource.class);
     return names.stream()
-        .filter(
-            name ->
-                names.size() == 1
-                    || KnownBeans.isPrimary(beans, name)
-                    || (name.equals(GUARDS_PARAMETER) && !rivals.isEmpty()))
+        .filter(name ->
+            names.size() == 1
+                || KnownBeans.isPrimary(beans, name)
+                || (name.equals(GUARDS_PARAMETER) && !rivals.isEmpty()))
         .findFirst()
         .map(created::get);
   }

@@ -33,15 +33,13 @@ final class UncreatedBeans {
   /** Returns the names of the beans that are leader-only, or whose declared class has jobs. */
   List<String> withJobs() {
     return names()
-        .filter(
-            name ->
-                type(name)
-                    .filter(type -> !AopInfrastructureBean.class.isAssignableFrom(type))
-                    .filter(
-                        type ->
-                            AnnotatedMethods.existIn(type, LeaderScheduled.class)
-                                || LeaderBean.annotationOf(context, name).isPresent())
-                    .isPresent())
+        .filter(name ->
+            type(name)
+                .filter(type -> !AopInfrastructureBean.class.isAssignableFrom(type))
+                .filter(type ->
+                    AnnotatedMethods.existIn(type, LeaderScheduled.class)
+                        || LeaderBean.annotationOf(context, name).isPresent())
+                .isPresent())
         .toList();
   }
 

@@ -29,12 +29,11 @@ record UncreatedJobs(ConfigurableListableBeanFactory beans) {
    */
   void check(boolean jobsAreEnabled) {
     BeanTypes.knownClasses(beans)
-        .forEach(
-            (name, type) -> {
-              LeaderBean.refuseMisplacedIn(type);
-              LeaderBean.annotationOf(beans, name).ifPresent(bean -> check(name, bean));
-              jobsOf(type).forEach((method, job) -> check(type, method, job, jobsAreEnabled));
-            });
+        .forEach((name, type) -> {
+          LeaderBean.refuseMisplacedIn(type);
+          LeaderBean.annotationOf(beans, name).ifPresent(bean -> check(name, bean));
+          jobsOf(type).forEach((method, job) -> check(type, method, job, jobsAreEnabled));
+        });
   }
 
   private void check(String beanName, LeaderOnly annotation) {

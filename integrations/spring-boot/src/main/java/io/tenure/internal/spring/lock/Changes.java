@@ -57,9 +57,8 @@ final class Changes {
       }
       Values.parts(new Type[] {types[i]}, new Object[] {values[i]})
           .filter(part -> part.type().isCollectionType())
-          .filter(
-              part ->
-                  LoadedCollection.of(session, part).map(LoadedCollection::isChanged).orElse(true))
+          .filter(part ->
+              LoadedCollection.of(session, part).map(LoadedCollection::isChanged).orElse(true))
           .forEach(part -> addElements((CollectionType) part.type(), part.value()));
     }
   }

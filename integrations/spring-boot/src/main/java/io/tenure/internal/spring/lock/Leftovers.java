@@ -50,12 +50,11 @@ final class Leftovers implements SessionEventListener, TransactionSynchronizatio
       }
     }
     Values.parts(types, values)
-        .forEach(
-            part -> {
-              if (part.value() instanceof PersistentCollection<?> collection) {
-                add(new Watched(persister.getEntityName(), collection::isDirty));
-              }
-            });
+        .forEach(part -> {
+          if (part.value() instanceof PersistentCollection<?> collection) {
+            add(new Watched(persister.getEntityName(), collection::isDirty));
+          }
+        });
   }
 
   private void watch(String name, Type type, Supplier<@Nullable Object> value) {

@@ -68,12 +68,11 @@ final class OutdatedRows {
     boolean[] isUpdatable = persister.getPropertyUpdateability();
     return IntStream.range(0, types.length)
         .filter(i -> isUpdatable[i] && !Values.isPlaceholder(known[i]))
-        .anyMatch(
-            i ->
-                types[i] instanceof ComponentType
-                    ? anyDiffers(
-                        columns("e", persister.getAttributeMapping(i), types[i], known[i]).toList())
-                    : differs(types[i], known[i], stored[i]));
+        .anyMatch(i ->
+            types[i] instanceof ComponentType
+                ? anyDiffers(
+                    columns("e", persister.getAttributeMapping(i), types[i], known[i]).toList())
+                : differs(types[i], known[i], stored[i]));
   }
 
   private Stream<Column> columns(
@@ -89,13 +88,12 @@ final class OutdatedRows {
       // A path does not reach the properties of a subclass.
       return IntStream.range(0, mapping.isPolymorphic() ? 0 : types.length)
           .boxed()
-          .flatMap(
-              i ->
-                  columns(
-                      path,
-                      mapping.getAttributeMapping(i),
-                      types[i],
-                      value == null ? null : embedded.getPropertyValue(value, i)));
+          .flatMap(i ->
+              columns(
+                  path,
+                  mapping.getAttributeMapping(i),
+                  types[i],
+                  value == null ? null : embedded.getPropertyValue(value, i)));
     }
     if (type instanceof ManyToOneType reference && reference.isReferenceToPrimaryKey()) {
       EntityPersister target =
@@ -120,10 +118,9 @@ final class OutdatedRows {
                 columns.stream().map(Column::expression).collect(joining(", ")),
                 persister.getEntityName());
     return withoutFlush(query).stream()
-        .anyMatch(
-            row ->
-                IntStream.range(0, row.length)
-                    .anyMatch(i -> differs(columns.get(i).type(), columns.get(i).known(), row[i])));
+        .anyMatch(row ->
+            IntStream.range(0, row.length)
+                .anyMatch(i -> differs(columns.get(i).type(), columns.get(i).known(), row[i])));
   }
 
   private List<Object[]> withoutFlush(String query) {

@@ -23,11 +23,10 @@ final class Values {
     return IntStream.range(0, types.length)
         .filter(index -> values[index] != null && !isPlaceholder(values[index]))
         .boxed()
-        .flatMap(
-            index ->
-                types[index] instanceof ComponentType embedded
-                    ? parts(embedded.getSubtypes(), embedded.getPropertyValues(values[index]))
-                    : Stream.of(new Part(types[index], values[index])));
+        .flatMap(index ->
+            types[index] instanceof ComponentType embedded
+                ? parts(embedded.getSubtypes(), embedded.getPropertyValues(values[index]))
+                : Stream.of(new Part(types[index], values[index])));
   }
 
   /** Returns whether a value can change in place. Entities and collections do not count. */

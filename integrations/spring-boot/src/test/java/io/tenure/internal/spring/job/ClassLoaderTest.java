@@ -46,23 +46,22 @@ class ClassLoaderTest {
           .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
           .withPropertyValues("tenure.store=memory:")
           .withBean(Job.class, Job::new)
-          .run(
-              context -> {
-                CoordinationClient client = context.getBean(CoordinationClient.class);
-                SingletonTask.start(client.leaderLatch("task"), lease -> called("task"));
-                client
-                    .leaderLatch("latch")
-                    .start()
-                    .addListener(
-                        new LeadershipListener() {
-                          @Override
-                          public void elected(Lease lease) {
-                            called("listener");
-                          }
-                        });
-                calls.await();
-                assertThat(seen.values()).containsOnly(restarted);
-              });
+          .run(context -> {
+            CoordinationClient client = context.getBean(CoordinationClient.class);
+            SingletonTask.start(client.leaderLatch("task"), lease -> called("task"));
+            client
+                .leaderLatch("latch")
+                .start()
+                .addListener(
+                    new LeadershipListener() {
+                      @Override
+                      public void elected(Lease lease) {
+                        called("listener");
+                      }
+                    });
+            calls.await();
+            assertThat(seen.values()).containsOnly(restarted);
+          });
     }
   }
 
@@ -75,13 +74,12 @@ class ClassLoaderTest {
           .withBean(
               CoordinationClient.class, () -> CoordinationClient.create(InMemoryBackend.create()))
           .withBean(Job.class, Job::new)
-          .run(
-              context -> {
-                while (seen.isEmpty()) {
-                  Thread.onSpinWait();
-                }
-                assertThat(seen.values()).containsOnly(restarted);
-              });
+          .run(context -> {
+            while (seen.isEmpty()) {
+              Thread.onSpinWait();
+            }
+            assertThat(seen.values()).containsOnly(restarted);
+          });
     }
   }
 }

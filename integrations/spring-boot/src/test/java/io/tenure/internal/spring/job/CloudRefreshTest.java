@@ -122,46 +122,40 @@ class CloudRefreshTest {
   void theJobsGoOnInANewBeanWithTheNewSchedule() {
     application(Worker.class)
         .withPropertyValues("imports=-")
-        .run(
-            context -> {
-              refresh(context, "imports=1s");
+        .run(context -> {
+          refresh(context, "imports=1s");
 
-              assertThat(elections(context)).containsExactlyInAnyOrder("imports", "mails");
-              assertThat(problems(context)).isEmpty();
-              context.getBean(target(Worker.class), Worker.class).ran.await();
-            });
+          assertThat(elections(context)).containsExactlyInAnyOrder("imports", "mails");
+          assertThat(problems(context)).isEmpty();
+          context.getBean(target(Worker.class), Worker.class).ran.await();
+        });
   }
 
   @Test
   void aRefreshOfOneBeanRestartsOnlyItsJobs() {
     application(Worker.class, LazyWorker.class)
-        .run(
-            context -> {
-              context.getBean(LazyWorker.class).run();
-              Object scope = context.getBean("scope");
+        .run(context -> {
+          context.getBean(LazyWorker.class).run();
+          Object scope = context.getBean("scope");
 
-              scope
-                  .getClass()
-                  .getMethod("refresh", String.class)
-                  .invoke(scope, target(Worker.class));
+          scope.getClass().getMethod("refresh", String.class).invoke(scope, target(Worker.class));
 
-              assertThat(elections(context)).containsExactlyInAnyOrder("imports", "mails", "lazy");
-              assertThat(steps.taken()).containsExactly("created");
-            });
+          assertThat(elections(context)).containsExactlyInAnyOrder("imports", "mails", "lazy");
+          assertThat(steps.taken()).containsExactly("created");
+        });
   }
 
   @Test
   void aLazyBeanIsCreatedAgainOnlyIfItWasUsed() {
     application(LazyWorker.class)
-        .run(
-            context -> {
-              refresh(context);
-              assertThat(steps.taken()).isEmpty();
+        .run(context -> {
+          refresh(context);
+          assertThat(steps.taken()).isEmpty();
 
-              context.getBean(LazyWorker.class).run();
-              refresh(context);
-              assertThat(steps.taken()).containsExactly("created", "created");
-            });
+          context.getBean(LazyWorker.class).run();
+          refresh(context);
+          assertThat(steps.taken()).containsExactly("created", "created");
+        });
   }
 
   @Scope("prototype")
@@ -174,15 +168,14 @@ class CloudRefreshTest {
   @Test
   void aDestroyedBeanOfAnotherScopeStaysAway() {
     application(Prototype.class)
-        .run(
-            context -> {
-              context
-                  .getBeanFactory()
-                  .destroyBean("cloudRefreshTest.Prototype", context.getBean(Prototype.class));
-              refresh(context);
+        .run(context -> {
+          context
+              .getBeanFactory()
+              .destroyBean("cloudRefreshTest.Prototype", context.getBean(Prototype.class));
+          refresh(context);
 
-              assertThat(elections(context)).isEmpty();
-            });
+          assertThat(elections(context)).isEmpty();
+        });
   }
 
   /** The order of a class's methods is not fixed, so each of them gets the typo once. */
@@ -190,24 +183,22 @@ class CloudRefreshTest {
   @ValueSource(strings = {"imports", "mails"})
   void aBeanThatFailsHasNoJobsUntilALaterRefreshCreatesIt(String job) {
     application(Worker.class, LazyWorker.class)
-        .run(
-            context -> {
-              context.getBean(LazyWorker.class).run();
-              String sentence = "Worker' do not run until a refresh can create it";
+        .run(context -> {
+          context.getBean(LazyWorker.class).run();
+          String sentence = "Worker' do not run until a refresh can create it";
 
-              assertThat(logOf(() -> refresh(context, job + "=secret")))
-                  .contains(sentence, "secret");
-              assertThat(elections(context)).containsExactly("lazy");
-              assertThat(problems(context))
-                  .singleElement()
-                  .asString()
-                  .contains(sentence)
-                  .doesNotContain("secret");
+          assertThat(logOf(() -> refresh(context, job + "=secret"))).contains(sentence, "secret");
+          assertThat(elections(context)).containsExactly("lazy");
+          assertThat(problems(context))
+              .singleElement()
+              .asString()
+              .contains(sentence)
+              .doesNotContain("secret");
 
-              refresh(context, job + "=1s");
-              assertThat(elections(context)).containsExactlyInAnyOrder("imports", "mails", "lazy");
-              assertThat(problems(context)).isEmpty();
-            });
+          refresh(context, job + "=1s");
+          assertThat(elections(context)).containsExactlyInAnyOrder("imports", "mails", "lazy");
+          assertThat(problems(context)).isEmpty();
+        });
   }
 
   /** While its second instance is being created, another refresh empties the scope. */
@@ -227,14 +218,13 @@ class CloudRefreshTest {
   @Test
   void overlappingRefreshesLeaveNoJobThatALaterOneCannotEnd() {
     application(Overtaken.class)
-        .run(
-            context -> {
-              refresh(context);
-              assertThat(elections(context)).containsExactly("imports");
+        .run(context -> {
+          refresh(context);
+          assertThat(elections(context)).containsExactly("imports");
 
-              refresh(context, "imports=-");
-              assertThat(elections(context)).isEmpty();
-            });
+          refresh(context, "imports=-");
+          assertThat(elections(context)).isEmpty();
+        });
   }
 
   @Scope("refresh")
@@ -259,47 +249,44 @@ class CloudRefreshTest {
   @Test
   void aFactoryBeanIsCreatedAgainWithoutItsProduct() {
     application(Factory.class)
-        .run(
-            context -> {
-              steps.taken().clear();
+        .run(context -> {
+          steps.taken().clear();
 
-              refresh(context);
+          refresh(context);
 
-              assertThat(elections(context)).containsExactly("factory");
-              assertThat(steps.taken()).isEmpty();
-            });
+          assertThat(elections(context)).containsExactly("factory");
+          assertThat(steps.taken()).isEmpty();
+        });
   }
 
   @Test
   void aStoppedContextCreatesTheBeanWhenItStartsAgain() {
     application(LazyWorker.class)
-        .run(
-            context -> {
-              context.getBean(LazyWorker.class).run();
-              context.stop();
-              refresh(context);
-              assertThat(steps.taken()).hasSize(1);
+        .run(context -> {
+          context.getBean(LazyWorker.class).run();
+          context.stop();
+          refresh(context);
+          assertThat(steps.taken()).hasSize(1);
 
-              context.start();
-              assertThat(elections(context)).containsExactly("lazy");
-            });
+          context.start();
+          assertThat(elections(context)).containsExactly("lazy");
+        });
   }
 
   @Test
   void aRefreshDuringTheCloseCreatesNothing() {
     application(LazyWorker.class)
-        .run(
-            context -> {
-              context.getBean(LazyWorker.class).run();
-              ApplicationListener<?> refresher =
-                  event -> {
-                    if (event instanceof ContextClosedEvent) {
-                      refresh(context);
-                      steps.taken().add("refreshed");
-                    }
-                  };
-              context.addApplicationListener(refresher);
-            });
+        .run(context -> {
+          context.getBean(LazyWorker.class).run();
+          ApplicationListener<?> refresher =
+              event -> {
+                if (event instanceof ContextClosedEvent) {
+                  refresh(context);
+                  steps.taken().add("refreshed");
+                }
+              };
+          context.addApplicationListener(refresher);
+        });
 
     assertThat(steps.taken()).containsExactly("created", "refreshed");
   }
@@ -307,19 +294,16 @@ class CloudRefreshTest {
   @Test
   void aChildContextRefreshesItsOwnBeans() {
     application(LazyWorker.class)
-        .run(
-            parent -> {
-              parent.getBean(LazyWorker.class).run();
-              application(Worker.class)
-                  .withParent(parent)
-                  .run(
-                      child -> {
-                        refresh(child);
-                        assertThat(elections(parent))
-                            .containsExactlyInAnyOrder("imports", "mails", "lazy");
-                        assertThat(steps.taken()).hasSize(1);
-                      });
-            });
+        .run(parent -> {
+          parent.getBean(LazyWorker.class).run();
+          application(Worker.class)
+              .withParent(parent)
+              .run(child -> {
+                refresh(child);
+                assertThat(elections(parent)).containsExactlyInAnyOrder("imports", "mails", "lazy");
+                assertThat(steps.taken()).hasSize(1);
+              });
+        });
   }
 
   private static boolean keepsJvmAlive(ApplicationContext context) {
@@ -332,12 +316,11 @@ class CloudRefreshTest {
   void aRefreshNeitherEndsTheJvmNorKeepsAnIdleOne(String before, String after, boolean stays) {
     application(Worker.class)
         .withPropertyValues("imports=" + before, "mails=-")
-        .run(
-            context -> {
-              refresh(context, "imports=" + after);
+        .run(context -> {
+          refresh(context, "imports=" + after);
 
-              assertThat(keepsJvmAlive(context)).isEqualTo(stays);
-            });
+          assertThat(keepsJvmAlive(context)).isEqualTo(stays);
+        });
   }
 
   @LeaderOnly(name = "poller")
@@ -372,17 +355,15 @@ class CloudRefreshTest {
   @Test
   void aLeaderOnlyBeanStopsBeforeItsReplacementStarts() {
     application(Poller.class)
-        .run(
-            context -> {
-              eventually(() -> assertThat(steps.taken()).containsExactly("gained", "start"));
+        .run(context -> {
+          eventually(() -> assertThat(steps.taken()).containsExactly("gained", "start"));
 
-              refresh(context);
+          refresh(context);
 
-              eventually(
-                  () ->
-                      assertThat(steps.taken())
-                          .containsExactly("gained", "start", "stop", "gained", "start"));
-            });
+          eventually(() ->
+              assertThat(steps.taken())
+                  .containsExactly("gained", "start", "stop", "gained", "start"));
+        });
   }
 
   @ConfigurationProperties("cleanup")
@@ -408,27 +389,25 @@ class CloudRefreshTest {
     application(Cleanup.class)
         .withPropertyValues("tenure.renew-every=50ms")
         .withBean(ClassUtils.resolveClassName(properties + "Beans", cloud))
-        .withInitializer(
-            context ->
-                ((BeanDefinitionRegistry) context)
-                    .registerBeanDefinition(
-                        "rebinder",
-                        BeanDefinitionBuilder.rootBeanDefinition(rebinder)
-                            .setAutowireMode(AbstractBeanDefinition.AUTOWIRE_CONSTRUCTOR)
-                            .getBeanDefinition()))
-        .run(
-            context -> {
-              Jobs jobs = context.getBean(CoordinationClient.class).jobs();
-              context.getBean(CoordinationClient.class).latches().get(0).await();
-              for (int days : List.of(7, 8)) {
-                TestPropertyValues.of("cleanup.days=" + days).applyTo(context);
-                ReflectionTestUtils.invokeMethod(context.getBean("rebinder"), "rebind");
-                jobs.awaitRun("cleanup", jobs.runNow("cleanup"), Duration.ofMinutes(2));
-              }
+        .withInitializer(context ->
+            ((BeanDefinitionRegistry) context)
+                .registerBeanDefinition(
+                    "rebinder",
+                    BeanDefinitionBuilder.rootBeanDefinition(rebinder)
+                        .setAutowireMode(AbstractBeanDefinition.AUTOWIRE_CONSTRUCTOR)
+                        .getBeanDefinition()))
+        .run(context -> {
+          Jobs jobs = context.getBean(CoordinationClient.class).jobs();
+          context.getBean(CoordinationClient.class).latches().get(0).await();
+          for (int days : List.of(7, 8)) {
+            TestPropertyValues.of("cleanup.days=" + days).applyTo(context);
+            ReflectionTestUtils.invokeMethod(context.getBean("rebinder"), "rebind");
+            jobs.awaitRun("cleanup", jobs.runNow("cleanup"), Duration.ofMinutes(2));
+          }
 
-              assertThat(steps.taken()).containsExactly("7 days under files", "8 days under files");
-              assertThat(elections(context)).containsExactly("cleanup");
-              assertThat(problems(context)).isEmpty();
-            });
+          assertThat(steps.taken()).containsExactly("7 days under files", "8 days under files");
+          assertThat(elections(context)).containsExactly("cleanup");
+          assertThat(problems(context)).isEmpty();
+        });
   }
 }

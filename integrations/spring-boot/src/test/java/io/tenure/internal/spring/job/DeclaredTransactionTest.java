@@ -126,28 +126,25 @@ class DeclaredTransactionTest {
   @ValueSource(booleans = {false, true})
   void eitherDatabaseRefusesAFormerLeader(boolean inBilling) {
     application(OnBilling.class)
-        .run(
-            context -> {
-              assertThat(succeeds(context, this::writeBoth)).isTrue();
-              depose(inBilling ? billing : main);
-              assertThat(succeeds(context, this::writeBoth)).isFalse();
-              assertThat(List.of(invoices(main), invoices(billing))).containsOnly(1);
-            });
+        .run(context -> {
+          assertThat(succeeds(context, this::writeBoth)).isTrue();
+          depose(inBilling ? billing : main);
+          assertThat(succeeds(context, this::writeBoth)).isFalse();
+          assertThat(List.of(invoices(main), invoices(billing))).containsOnly(1);
+        });
   }
 
   @Test
   void theApplicationsGuardForTheSecondDatabaseIsUsed() {
     application(OnBilling.class)
         .withBean(SpringFencingGuard.class, () -> new SpringFencingGuard(billing, "own_fence"))
-        .run(
-            context -> {
-              try (Connection connection = billing.getConnection()) {
-                JdbcFencingGuard.onTable("own_fence").createTable(connection);
-              }
-              assertThat(succeeds(context, () -> write(billing))).isTrue();
-              assertThat(new JdbcTemplate(billing).queryForList("SELECT * FROM own_fence"))
-                  .hasSize(1);
-            });
+        .run(context -> {
+          try (Connection connection = billing.getConnection()) {
+            JdbcFencingGuard.onTable("own_fence").createTable(connection);
+          }
+          assertThat(succeeds(context, () -> write(billing))).isTrue();
+          assertThat(new JdbcTemplate(billing).queryForList("SELECT * FROM own_fence")).hasSize(1);
+        });
   }
 
   @ParameterizedTest
@@ -155,33 +152,30 @@ class DeclaredTransactionTest {
   void aSecondManagerOfTheSameDatabaseDoesNotWaitForTheFirst(boolean hasOwnPool) {
     DataSource second = hasOwnPool ? new DelegatingDataSource(main) : main;
     application(OnBilling.class, new DataSourceTransactionManager(second))
-        .run(
-            context -> {
-              assertThat(succeeds(context, () -> write(second))).isTrue();
-              assertThat(invoices(main)).isOne();
-            });
+        .run(context -> {
+          assertThat(succeeds(context, () -> write(second))).isTrue();
+          assertThat(invoices(main)).isOne();
+        });
   }
 
   @ParameterizedTest
   @ValueSource(classes = {OnBilling.class, Separate.class})
   void anyExceptionRollsBackScheduledRunsAndDirectCalls(Class<?> job) {
     application(job)
-        .run(
-            context -> {
-              Callable<?> fail =
-                  () -> {
-                    write(main);
-                    write(job == Separate.class ? main : billing);
-                    throw new IOException("the printer is out of paper");
-                  };
-              assertThat(succeedsWith(context, fail)).isFalse();
-              try (Lease lease =
-                  context.getBean(CoordinationClient.class).lock("other").acquire()) {
-                assertThatThrownBy(() -> context.getBean(Job.class).run(lease))
-                    .isInstanceOf(IOException.class);
-              }
-              assertThat(invoices(main) + invoices(billing)).isZero();
-            });
+        .run(context -> {
+          Callable<?> fail =
+              () -> {
+                write(main);
+                write(job == Separate.class ? main : billing);
+                throw new IOException("the printer is out of paper");
+              };
+          assertThat(succeedsWith(context, fail)).isFalse();
+          try (Lease lease = context.getBean(CoordinationClient.class).lock("other").acquire()) {
+            assertThatThrownBy(() -> context.getBean(Job.class).run(lease))
+                .isInstanceOf(IOException.class);
+          }
+          assertThat(invoices(main) + invoices(billing)).isZero();
+        });
   }
 
   /** Wraps the job's advice as {@code @Retryable} does, and calls the method a second time. */
@@ -204,22 +198,21 @@ class DeclaredTransactionTest {
     DataSource target = job == Separate.class ? main : billing;
     AtomicInteger calls = new AtomicInteger();
     application(job)
-        .run(
-            context -> {
-              retryOnce(context, () -> {});
-              Runnable failFirst =
-                  () -> {
-                    write(target);
-                    if (calls.incrementAndGet() == 1) {
-                      throw new ConcurrencyFailureException("a deadlock");
-                    }
-                  };
-              assertThat(succeeds(context, failFirst)).isTrue();
-              assertThat(calls).hasValue(2);
-              assertThat(invoices(target)).isOne();
-              assertThat(new JdbcTemplate(target).queryForList("SELECT * FROM tenure_fence"))
-                  .hasSize(1);
-            });
+        .run(context -> {
+          retryOnce(context, () -> {});
+          Runnable failFirst =
+              () -> {
+                write(target);
+                if (calls.incrementAndGet() == 1) {
+                  throw new ConcurrencyFailureException("a deadlock");
+                }
+              };
+          assertThat(succeeds(context, failFirst)).isTrue();
+          assertThat(calls).hasValue(2);
+          assertThat(invoices(target)).isOne();
+          assertThat(new JdbcTemplate(target).queryForList("SELECT * FROM tenure_fence"))
+              .hasSize(1);
+        });
   }
 
   @Test
@@ -240,13 +233,12 @@ class DeclaredTransactionTest {
           }
         };
     application(Separate.class)
-        .run(
-            context -> {
-              retryOnce(context, () -> {});
-              assertThat(succeeds(context, work)).isTrue();
-              assertThat(calls).hasValue(2);
-              assertThat(invoices(main)).isOne();
-            });
+        .run(context -> {
+          retryOnce(context, () -> {});
+          assertThat(succeeds(context, work)).isTrue();
+          assertThat(calls).hasValue(2);
+          assertThat(invoices(main)).isOne();
+        });
   }
 
   @Test
@@ -268,13 +260,12 @@ class DeclaredTransactionTest {
           write(main);
         };
     application(Separate.class)
-        .run(
-            context -> {
-              assertThat(succeeds(context, () -> {})).isTrue();
-              retryOnce(context, () -> write(main));
-              assertThat(succeeds(context, work)).isFalse();
-              assertThat(invoices(main)).isZero();
-            });
+        .run(context -> {
+          assertThat(succeeds(context, () -> {})).isTrue();
+          retryOnce(context, () -> write(main));
+          assertThat(succeeds(context, work)).isFalse();
+          assertThat(invoices(main)).isZero();
+        });
   }
 
   @Test
@@ -294,11 +285,10 @@ class DeclaredTransactionTest {
           TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
         };
     application(Separate.class)
-        .run(
-            context -> {
-              assertThat(succeeds(context, check)).isTrue();
-              assertThat(invoices(main)).isZero();
-            });
+        .run(context -> {
+          assertThat(succeeds(context, check)).isTrue();
+          assertThat(invoices(main)).isZero();
+        });
   }
 
   /** The renewals update the rows that the guard of a serializable transaction locks. */
@@ -357,34 +347,31 @@ class DeclaredTransactionTest {
   @Test
   void anExceededTimeLimitRollsASeparateTransactionBack() {
     application(Slow.class)
-        .run(
-            context -> {
-              assertThat(succeeds(context, () -> write(main))).isFalse();
-              assertThat(invoices(main)).isZero();
-            });
+        .run(context -> {
+          assertThat(succeeds(context, () -> write(main))).isFalse();
+          assertThat(invoices(main)).isZero();
+        });
   }
 
   @ParameterizedTest
   @ValueSource(classes = {OnBilling.class, Separate.class})
   void noRollbackForGetsAWarningAtStartup(Class<?> job) {
     application(job)
-        .run(
-            context ->
-                assertThat(problems(context))
-                    .hasSize(job == Separate.class ? 1 : 0)
-                    .allMatch(warning -> warning.contains("noRollbackFor is ignored")));
+        .run(context ->
+            assertThat(problems(context))
+                .hasSize(job == Separate.class ? 1 : 0)
+                .allMatch(warning -> warning.contains("noRollbackFor is ignored")));
   }
 
   @Test
   void aSecondDatabaseThatIsOnlyReadNeedsNoGuard() {
     application(ReadsBilling.class)
-        .run(
-            context -> {
-              assertThat(succeeds(context, () -> write(main))).isTrue();
-              assertThat(new JdbcTemplate(billing).queryForList("SHOW TABLES")).hasSize(1);
-              depose(main);
-              assertThat(succeeds(context, () -> write(main))).isFalse();
-            });
+        .run(context -> {
+          assertThat(succeeds(context, () -> write(main))).isTrue();
+          assertThat(new JdbcTemplate(billing).queryForList("SHOW TABLES")).hasSize(1);
+          depose(main);
+          assertThat(succeeds(context, () -> write(main))).isFalse();
+        });
   }
 
   @Test
@@ -402,14 +389,13 @@ class DeclaredTransactionTest {
             ? new JmsTransactionManager(new ActiveMQConnectionFactory(broker))
             : new DataSourceTransactionManager(billing);
     application(reason.equals("has NOT_SUPPORTED") ? OutsideBilling.class : OnBilling.class, second)
-        .run(
-            context -> {
-              assertThat(succeeds(context, () -> write(main))).isTrue();
-              assertThat(context.getBean(LeaderScheduledTasks.class).problems().toString())
-                  .contains("only its writes to the main database are fenced", reason);
-              depose(main);
-              assertThat(succeeds(context, () -> write(main))).isFalse();
-              assertThat(invoices(main)).isOne();
-            });
+        .run(context -> {
+          assertThat(succeeds(context, () -> write(main))).isTrue();
+          assertThat(context.getBean(LeaderScheduledTasks.class).problems().toString())
+              .contains("only its writes to the main database are fenced", reason);
+          depose(main);
+          assertThat(succeeds(context, () -> write(main))).isFalse();
+          assertThat(invoices(main)).isOne();
+        });
   }
 }

@@ -70,12 +70,11 @@ class EarlyBeanTest {
     application
         .withBean(Users.class, () -> users)
         .withBean(Filter.class)
-        .run(
-            context -> {
-              assertThat(answer(users.lockOfRun)).isEqualTo("users");
-              answer(users.started);
-              assertThat(context.getBean(LeaderScheduledTasks.class).problems()).isEmpty();
-            });
+        .run(context -> {
+          assertThat(answer(users.lockOfRun)).isEqualTo("users");
+          answer(users.started);
+          assertThat(context.getBean(LeaderScheduledTasks.class).problems()).isEmpty();
+        });
   }
 
   @Test
@@ -97,9 +96,8 @@ class EarlyBeanTest {
         .withBean(TestStores.MARKER, String.class, () -> "as under Spring's test framework")
         .withInitializer(
             context -> context.getBeanFactory().registerSingleton("users", new Users()))
-        .run(
-            context ->
-                assertThat(context.getBean(LeaderScheduledTasks.class).problems()).isEmpty());
+        .run(context ->
+            assertThat(context.getBean(LeaderScheduledTasks.class).problems()).isEmpty());
   }
 
   static class Job {
@@ -148,12 +146,11 @@ class EarlyBeanTest {
   void aJobStillEndsBeforeThePreDestroyMethodOfItsBean() {
     application
         .withBean("job", ClosingJob.class)
-        .run(
-            context -> {
-              ClosingJob job = context.getBean(ClosingJob.class);
-              assertThat(job.client.latches()).hasSize(1);
-              ((DefaultListableBeanFactory) context.getBeanFactory()).destroySingleton("job");
-              assertThat(job.electionsAtTheEnd).isZero();
-            });
+        .run(context -> {
+          ClosingJob job = context.getBean(ClosingJob.class);
+          assertThat(job.client.latches()).hasSize(1);
+          ((DefaultListableBeanFactory) context.getBeanFactory()).destroySingleton("job");
+          assertThat(job.electionsAtTheEnd).isZero();
+        });
   }
 }

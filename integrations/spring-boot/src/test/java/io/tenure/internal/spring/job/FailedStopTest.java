@@ -82,15 +82,14 @@ class FailedStopTest {
         .withPropertyValues("drain=" + drain)
         .withBean(CoordinationClient.class, () -> client)
         .withBean(Stubborn.class, () -> bean)
-        .run(
-            context -> {
-              try {
-                eventually(() -> assertThat(bean.running).isTrue());
-                test.call();
-              } finally {
-                bean.hasEnded = true;
-              }
-            });
+        .run(context -> {
+          try {
+            eventually(() -> assertThat(bean.running).isTrue());
+            test.call();
+          } finally {
+            bean.hasEnded = true;
+          }
+        });
   }
 
   private void resign() {

@@ -68,24 +68,23 @@ class FencedCallTest {
   void aCallGetsTheGuardAndTheTransaction() {
     application
         .withBean(Billing.class)
-        .run(
-            context -> {
-              Billing billing = context.getBean(Billing.class);
-              Lease former = context.getBean(CoordinationClient.class).lock("billing").acquire();
-              former.close();
-              try (Lease present =
-                  context.getBean(CoordinationClient.class).lock("billing").acquire()) {
-                billing.bill(Instant.EPOCH, present);
+        .run(context -> {
+          Billing billing = context.getBean(Billing.class);
+          Lease former = context.getBean(CoordinationClient.class).lock("billing").acquire();
+          former.close();
+          try (Lease present =
+              context.getBean(CoordinationClient.class).lock("billing").acquire()) {
+            billing.bill(Instant.EPOCH, present);
 
-                assertThatThrownBy(() -> billing.bill(Instant.EPOCH, former))
-                    .isInstanceOf(StaleTokenException.class);
-                assertThatThrownBy(() -> billing.bill(Instant.MIN, present))
-                    .isInstanceOf(IOException.class);
-                assertThatThrownBy(() -> billing.bill(Instant.EPOCH, null))
-                    .hasMessageContaining("must not be null");
-                assertThat(invoices()).containsExactly(present.token().value());
-              }
-            });
+            assertThatThrownBy(() -> billing.bill(Instant.EPOCH, former))
+                .isInstanceOf(StaleTokenException.class);
+            assertThatThrownBy(() -> billing.bill(Instant.MIN, present))
+                .isInstanceOf(IOException.class);
+            assertThatThrownBy(() -> billing.bill(Instant.EPOCH, null))
+                .hasMessageContaining("must not be null");
+            assertThat(invoices()).containsExactly(present.token().value());
+          }
+        });
   }
 
   @Test
@@ -127,13 +126,12 @@ class FencedCallTest {
   void aBeanThatAProxyWouldBreakStaysAsItIsWithAWarning(Class<?> type) {
     application
         .withBean(type)
-        .run(
-            context -> {
-              assertThat(context.getBean(type)).isExactlyInstanceOf(type);
-              assertThat(context.getBean(LeaderScheduledTasks.class).problems())
-                  .singleElement()
-                  .asString()
-                  .contains("but not if the application calls it");
-            });
+        .run(context -> {
+          assertThat(context.getBean(type)).isExactlyInstanceOf(type);
+          assertThat(context.getBean(LeaderScheduledTasks.class).problems())
+              .singleElement()
+              .asString()
+              .contains("but not if the application calls it");
+        });
   }
 }

@@ -182,12 +182,11 @@ final class FencedJobs {
     Subscription events =
         context
             .getBean(CoordinationClient.class)
-            .onEvent(
-                event -> {
-                  if (event instanceof CoordinationEvent.TaskFailed failed) {
-                    failure.complete(failed.cause());
-                  }
-                });
+            .onEvent(event -> {
+              if (event instanceof CoordinationEvent.TaskFailed failed) {
+                failure.complete(failed.cause());
+              }
+            });
     try (events) {
       assertThat(succeedsWith(context, work)).isFalse();
       return Eventually.answer(failure);

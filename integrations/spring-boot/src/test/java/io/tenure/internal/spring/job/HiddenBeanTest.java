@@ -28,10 +28,8 @@ class HiddenBeanTest {
           .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
           .withPropertyValues("tenure.store=memory:");
   private final ApplicationContextRunner lazyApplication =
-      application.withInitializer(
-          context ->
-              context.addBeanFactoryPostProcessor(
-                  new LazyInitializationBeanFactoryPostProcessor()));
+      application.withInitializer(context ->
+          context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()));
 
   static class OptionalLibrary {}
 
@@ -71,10 +69,9 @@ class HiddenBeanTest {
   private static ApplicationContextRunner withLazy(ApplicationContextRunner runner, Class<?> type) {
     RootBeanDefinition definition = new RootBeanDefinition(type);
     definition.setLazyInit(true);
-    return runner.withInitializer(
-        context ->
-            ((BeanDefinitionRegistry) context.getBeanFactory())
-                .registerBeanDefinition("exporter", definition));
+    return runner.withInitializer(context ->
+        ((BeanDefinitionRegistry) context.getBeanFactory())
+            .registerBeanDefinition("exporter", definition));
   }
 
   @Test
@@ -86,9 +83,8 @@ class HiddenBeanTest {
   @Test
   void theJobOfSuchABeanIsStillAProblem() throws ClassNotFoundException {
     withLazy(application, withoutLibrary(ScheduledExporter.class))
-        .run(
-            context ->
-                assertThat(problems(context)).singleElement().asString().contains("'exporter'"));
+        .run(context ->
+            assertThat(problems(context)).singleElement().asString().contains("'exporter'"));
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -104,12 +100,11 @@ class HiddenBeanTest {
     lazyApplication.run(context -> assertThat(problems(context)).isEmpty());
     lazyApplication
         .withUserConfiguration(DeclaredByInterface.class)
-        .run(
-            context ->
-                assertThat(problems(context))
-                    .singleElement()
-                    .asString()
-                    .contains("lazy-initialization", "[reports]"));
+        .run(context ->
+            assertThat(problems(context))
+                .singleElement()
+                .asString()
+                .contains("lazy-initialization", "[reports]"));
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -126,18 +121,16 @@ class HiddenBeanTest {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     lazyApplication
         .withUserConfiguration(OnlyATask.class)
-        .run(
-            context -> {
-              List<Thread> keepers =
-                  Thread.getAllStackTraces().keySet().stream()
-                      .filter(
-                          thread ->
-                              !before.contains(thread) && thread.getName().equals("tenure-jobs"))
-                      .toList();
-              assertThat(keepers).isNotEmpty().noneMatch(Thread::isDaemon);
+        .run(context -> {
+          List<Thread> keepers =
+              Thread.getAllStackTraces().keySet().stream()
+                  .filter(
+                      thread -> !before.contains(thread) && thread.getName().equals("tenure-jobs"))
+                  .toList();
+          assertThat(keepers).isNotEmpty().noneMatch(Thread::isDaemon);
 
-              context.getBean(SingletonTask.class).close();
-              eventually(() -> assertThat(keepers).noneMatch(Thread::isAlive));
-            });
+          context.getBean(SingletonTask.class).close();
+          eventually(() -> assertThat(keepers).noneMatch(Thread::isAlive));
+        });
   }
 }

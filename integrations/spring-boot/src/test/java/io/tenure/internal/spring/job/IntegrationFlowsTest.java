@@ -65,14 +65,12 @@ class IntegrationFlowsTest {
             () -> source(true).handle(message -> {}).get(),
             () -> IntegrationFlow.from(new QueueChannel()).handle(message -> {}).get(),
             () -> flow -> flow.handle(message -> {}))
-        .forEach(
-            flow ->
-                application(flow)
-                    .run(
-                        context ->
-                            assertThat(context)
-                                .getFailure()
-                                .hasMessageContainingAll("'outbox'", "autoStartup(false)")));
+        .forEach(flow ->
+            application(flow)
+                .run(context ->
+                    assertThat(context)
+                        .getFailure()
+                        .hasMessageContainingAll("'outbox'", "autoStartup(false)")));
   }
 
   @Test
@@ -82,25 +80,22 @@ class IntegrationFlowsTest {
       LeaderLatch leader = other.leaderLatch("outbox").start();
       eventually(() -> assertThat(leader.isLeader()).isTrue());
       application(() -> source(false).handle(message -> handled.incrementAndGet()).get())
-          .run(
-              context -> {
-                assertThat(context.getBean(SourcePollingChannelAdapter.class).isRunning())
-                    .isFalse();
-                assertThat(context.getBean(LeaderScheduledTasks.class).problems()).isEmpty();
-                leader.close();
-                eventually(() -> assertThat(handled).hasPositiveValue());
-              });
+          .run(context -> {
+            assertThat(context.getBean(SourcePollingChannelAdapter.class).isRunning()).isFalse();
+            assertThat(context.getBean(LeaderScheduledTasks.class).problems()).isEmpty();
+            leader.close();
+            eventually(() -> assertThat(handled).hasPositiveValue());
+          });
     }
   }
 
   @Test
   void aLaterPollerThatStartsByItselfGetsAWarning() {
     application(() -> source(false).channel(new QueueChannel(1)).handle(message -> {}).get())
-        .run(
-            context ->
-                assertThat(context.getBean(LeaderScheduledTasks.class).problems())
-                    .singleElement()
-                    .asString()
-                    .contains("polls its channel in every replica"));
+        .run(context ->
+            assertThat(context.getBean(LeaderScheduledTasks.class).problems())
+                .singleElement()
+                .asString()
+                .contains("polls its channel in every replica"));
   }
 }

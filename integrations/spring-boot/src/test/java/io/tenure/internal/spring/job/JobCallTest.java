@@ -111,15 +111,14 @@ class JobCallTest {
     Object bean = context.getBean("work");
     Method method = Work.class.getMethod(name);
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                JobCall.run(bean, method, Map.of());
-                over.complete(null);
-              } catch (Throwable e) {
-                over.completeExceptionally(e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            JobCall.run(bean, method, Map.of());
+            over.complete(null);
+          } catch (Throwable e) {
+            over.completeExceptionally(e);
+          }
+        });
     thread.start();
     work.begun.await();
     while (thread.getState() != Thread.State.WAITING && !over.isDone()) {

@@ -71,11 +71,9 @@ class KeyedJobTest {
     Duration wait = Duration.ofMinutes(2);
     assertThat(jobs.forKey("a").awaitRun("job", a, wait)).contains(JobRun.Outcome.SUCCEEDED);
     assertThat(jobs.forKey("b").awaitRun("job", b, wait)).contains(JobRun.Outcome.SUCCEEDED);
-    eventually(
-        () ->
-            assertThat(
-                    jobs.details("job").flatMap(JobDetails::keys).map(JobDetails.Keys::failingKeys))
-                .contains(List.of("bad")));
+    eventually(() ->
+        assertThat(jobs.details("job").flatMap(JobDetails::keys).map(JobDetails.Keys::failingKeys))
+            .contains(List.of("bad")));
   }
 
   private static List<String> rows(DataSource source) {
@@ -88,21 +86,19 @@ class KeyedJobTest {
     DataSource main = database();
     application(InMain.class, main)
         .withPropertyValues("tenure.request-timeout=1m")
-        .run(
-            context -> {
-              runBoth(context);
-              assertThat(rows(main)).containsExactly("key:3:job:a", "key:3:job:b");
+        .run(context -> {
+          runBoth(context);
+          assertThat(rows(main)).containsExactly("key:3:job:a", "key:3:job:b");
 
-              Lease lease = context.getBean(CoordinationClient.class).latches().get(0).await();
-              InMain job = context.getBean(InMain.class);
-              job.run(lease, "c", Instant.EPOCH);
-              new JdbcTemplate(main)
-                  .update(
-                      "UPDATE tenure_fence SET token = token + 1 WHERE resource = 'key:3:job:c'");
-              assertThatThrownBy(() -> job.run(lease, "c", Instant.EPOCH))
-                  .isInstanceOf(StaleTokenException.class);
-              job.run(lease, "a", Instant.EPOCH);
-            });
+          Lease lease = context.getBean(CoordinationClient.class).latches().get(0).await();
+          InMain job = context.getBean(InMain.class);
+          job.run(lease, "c", Instant.EPOCH);
+          new JdbcTemplate(main)
+              .update("UPDATE tenure_fence SET token = token + 1 WHERE resource = 'key:3:job:c'");
+          assertThatThrownBy(() -> job.run(lease, "c", Instant.EPOCH))
+              .isInstanceOf(StaleTokenException.class);
+          job.run(lease, "a", Instant.EPOCH);
+        });
   }
 
   @Test
@@ -110,11 +106,10 @@ class KeyedJobTest {
     DataSource billing = database();
     application(InSecond.class, database(), billing)
         .withPropertyValues("tenure.request-timeout=1m")
-        .run(
-            context -> {
-              runBoth(context);
-              assertThat(rows(billing)).containsExactly("job:key:3:job:a", "job:key:3:job:b");
-            });
+        .run(context -> {
+          runBoth(context);
+          assertThat(rows(billing)).containsExactly("job:key:3:job:a", "job:key:3:job:b");
+        });
   }
 
   static class Settings {
@@ -135,14 +130,13 @@ class KeyedJobTest {
   void aSingleJobFollowsItsMethod() throws Exception {
     application(Settings.class, database())
         .withPropertyValues("tenure.request-timeout=1m")
-        .run(
-            context -> {
-              Settings settings = context.getBean(Settings.class);
-              settings.schedule = Schedule.every(Duration.ofSeconds(1));
-              context.getBean(CoordinationClient.class).jobs().reload("job");
+        .run(context -> {
+          Settings settings = context.getBean(Settings.class);
+          settings.schedule = Schedule.every(Duration.ofSeconds(1));
+          context.getBean(CoordinationClient.class).jobs().reload("job");
 
-              assertThat(Eventually.answer(settings.run)).isNotNull();
-            });
+          assertThat(Eventually.answer(settings.run)).isNotNull();
+        });
   }
 
   static class NoMethod {
@@ -183,12 +177,9 @@ class KeyedJobTest {
             "parallel needs keys",
             DeadlineWithDelay.class,
             "this is a fixed delay")
-        .forEach(
-            (job, message) ->
-                application(job, database())
-                    .run(
-                        context ->
-                            assertThat(context).getFailure().hasStackTraceContaining(message)));
+        .forEach((job, message) ->
+            application(job, database())
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining(message)));
   }
 
   @Test

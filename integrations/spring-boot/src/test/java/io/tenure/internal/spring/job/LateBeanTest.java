@@ -57,31 +57,29 @@ class LateBeanTest {
   void theJobOfALazyBeanStartsWithIt() {
     application
         .withBean(Job.class, Job::new, definition -> definition.setLazyInit(true))
-        .run(
-            context -> {
-              assertThat(elections(context)).isEmpty();
-              assertThat(problems(context))
-                  .singleElement()
-                  .asString()
-                  .startsWith("the jobs of the bean '")
-                  .endsWith("Job' do not run until something uses it");
+        .run(context -> {
+          assertThat(elections(context)).isEmpty();
+          assertThat(problems(context))
+              .singleElement()
+              .asString()
+              .startsWith("the jobs of the bean '")
+              .endsWith("Job' do not run until something uses it");
 
-              context.getBean(Job.class).ran.await();
-              assertThat(problems(context)).isEmpty();
-            });
+          context.getBean(Job.class).ran.await();
+          assertThat(problems(context)).isEmpty();
+        });
   }
 
   @Test
   void oneOfSeveralInstancesOfAPrototypeRuns() {
     application
         .withBean(Job.class, Job::new, definition -> definition.setScope("prototype"))
-        .run(
-            context -> {
-              Job first = context.getBean(Job.class);
-              Job second = context.getBean(Job.class);
-              first.ran.await();
-              assertThat(second.ran.getCount()).isEqualTo(1);
-            });
+        .run(context -> {
+          Job first = context.getBean(Job.class);
+          Job second = context.getBean(Job.class);
+          first.ran.await();
+          assertThat(second.ran.getCount()).isEqualTo(1);
+        });
   }
 
   static class JobFactory implements FactoryBean<Job> {
@@ -111,15 +109,14 @@ class LateBeanTest {
     application
         .withBean(Job.class, Job::new, definition -> definition.setLazyInit(true))
         .withBean(InvalidJob.class, InvalidJob::new, definition -> definition.setLazyInit(true))
-        .run(
-            context -> {
-              for (int attempt = 0; attempt < 2; attempt++) {
-                assertThatThrownBy(() -> context.getBean(InvalidJob.class))
-                    .isInstanceOf(BeanCreationException.class)
-                    .hasRootCauseMessage("a drain time must not be negative, but is PT-1S");
-              }
-              context.getBean(Job.class).ran.await();
-            });
+        .run(context -> {
+          for (int attempt = 0; attempt < 2; attempt++) {
+            assertThatThrownBy(() -> context.getBean(InvalidJob.class))
+                .isInstanceOf(BeanCreationException.class)
+                .hasRootCauseMessage("a drain time must not be negative, but is PT-1S");
+          }
+          context.getBean(Job.class).ran.await();
+        });
   }
 
   /** Destroys its beans when it is told to, and makes new ones, like that of Spring Cloud. */
@@ -154,47 +151,43 @@ class LateBeanTest {
   void aRefreshedBeanGetsItsJobBack() {
     RefreshScope scope = new RefreshScope();
     application
-        .withInitializer(
-            context -> {
-              context.getBeanFactory().registerScope("refresh", scope);
-              RootBeanDefinition definition = new RootBeanDefinition(Job.class);
-              definition.setScope("refresh");
-              BeanDefinitionRegistry registry = (BeanDefinitionRegistry) context;
-              BeanDefinitionHolder proxy =
-                  ScopedProxyUtils.createScopedProxy(
-                      new BeanDefinitionHolder(definition, "job"), registry, true);
-              registry.registerBeanDefinition("job", proxy.getBeanDefinition());
-            })
-        .run(
-            context -> {
-              Job job = (Job) context.getBean("scopedTarget.job");
-              job.ran.await();
-              assertThat(elections(context)).containsExactly("job");
+        .withInitializer(context -> {
+          context.getBeanFactory().registerScope("refresh", scope);
+          RootBeanDefinition definition = new RootBeanDefinition(Job.class);
+          definition.setScope("refresh");
+          BeanDefinitionRegistry registry = (BeanDefinitionRegistry) context;
+          BeanDefinitionHolder proxy =
+              ScopedProxyUtils.createScopedProxy(
+                  new BeanDefinitionHolder(definition, "job"), registry, true);
+          registry.registerBeanDefinition("job", proxy.getBeanDefinition());
+        })
+        .run(context -> {
+          Job job = (Job) context.getBean("scopedTarget.job");
+          job.ran.await();
+          assertThat(elections(context)).containsExactly("job");
 
-              scope.refresh();
-              assertThat(elections(context)).isEmpty();
-              assertThat(problems(context)).hasSize(1);
+          scope.refresh();
+          assertThat(elections(context)).isEmpty();
+          assertThat(problems(context)).hasSize(1);
 
-              Job next = (Job) context.getBean("scopedTarget.job");
-              assertThat(next).isNotSameAs(job);
-              next.ran.await();
-              assertThat(problems(context)).isEmpty();
-            });
+          Job next = (Job) context.getBean("scopedTarget.job");
+          assertThat(next).isNotSameAs(job);
+          next.ran.await();
+          assertThat(problems(context)).isEmpty();
+        });
   }
 
   @Test
   void theJobsOfAChildContextUseTheClientOfItsParentAndEndWithTheChild() {
-    application.run(
-        parent -> {
-          try (AnnotationConfigApplicationContext child =
-              new AnnotationConfigApplicationContext()) {
-            child.setParent(parent);
-            child.register(TenureAutoConfiguration.class, Job.class);
-            child.refresh();
-            child.getBean(Job.class).ran.await();
-            assertThat(elections(parent)).containsExactly("job");
-          }
-          assertThat(elections(parent)).isEmpty();
-        });
+    application.run(parent -> {
+      try (AnnotationConfigApplicationContext child = new AnnotationConfigApplicationContext()) {
+        child.setParent(parent);
+        child.register(TenureAutoConfiguration.class, Job.class);
+        child.refresh();
+        child.getBean(Job.class).ran.await();
+        assertThat(elections(parent)).containsExactly("job");
+      }
+      assertThat(elections(parent)).isEmpty();
+    });
   }
 }

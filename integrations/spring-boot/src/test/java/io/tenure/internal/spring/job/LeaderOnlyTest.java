@@ -87,47 +87,41 @@ class LeaderOnlyTest {
     Poller first = new Poller();
     Poller second = new Poller();
     replica(first)
-        .run(
-            leader -> {
-              eventually(() -> assertThat(first.running).isTrue());
-              replica(second)
-                  .run(
-                      standby -> {
-                        eventually(
-                            () ->
-                                assertThat(
-                                        standby
-                                            .getBean(CoordinationClient.class)
-                                            .latches()
-                                            .get(0)
-                                            .standing()
-                                            .leader())
-                                    .isPresent());
-                        assertThat(second.steps).isEmpty();
+        .run(leader -> {
+          eventually(() -> assertThat(first.running).isTrue());
+          replica(second)
+              .run(standby -> {
+                eventually(() ->
+                    assertThat(
+                            standby
+                                .getBean(CoordinationClient.class)
+                                .latches()
+                                .get(0)
+                                .standing()
+                                .leader())
+                        .isPresent());
+                assertThat(second.steps).isEmpty();
 
-                        leader.close();
-                        assertThat(first.steps)
-                            .containsExactly("Gained", "start", "stop while held", "Lost");
-                        eventually(
-                            () -> assertThat(second.steps).containsExactly("Gained", "start"));
-                      });
-            });
+                leader.close();
+                assertThat(first.steps)
+                    .containsExactly("Gained", "start", "stop while held", "Lost");
+                eventually(() -> assertThat(second.steps).containsExactly("Gained", "start"));
+              });
+        });
   }
 
   @Test
   void aLostLeaseStopsTheBeanAndTheNextTermStartsIt() {
     Poller poller = new Poller();
     replica(poller)
-        .run(
-            context -> {
-              eventually(() -> assertThat(poller.running).isTrue());
-              store.store().sessions().forEach(store.store()::expireSession);
+        .run(context -> {
+          eventually(() -> assertThat(poller.running).isTrue());
+          store.store().sessions().forEach(store.store()::expireSession);
 
-              eventually(
-                  () ->
-                      assertThat(poller.steps)
-                          .containsExactly("Gained", "start", "stop", "Lost", "Gained", "start"));
-            });
+          eventually(() ->
+              assertThat(poller.steps)
+                  .containsExactly("Gained", "start", "stop", "Lost", "Gained", "start"));
+        });
   }
 
   @Test
@@ -136,17 +130,15 @@ class LeaderOnlyTest {
     broken.fails = true;
     Poller healthy = new Poller();
     replica(broken)
-        .run(
-            context -> {
-              eventually(
-                  () ->
-                      assertThat(context.getBean(LeaderScheduledTasks.class).problems())
-                          .singleElement()
-                          .asString()
-                          .endsWith("failed to start with java.lang.IllegalStateException"));
-              replica(healthy).run(other -> eventually(() -> assertThat(healthy.running).isTrue()));
-              assertThat(broken.steps).startsWith("Gained", "stop while held", "Lost");
-            });
+        .run(context -> {
+          eventually(() ->
+              assertThat(context.getBean(LeaderScheduledTasks.class).problems())
+                  .singleElement()
+                  .asString()
+                  .endsWith("failed to start with java.lang.IllegalStateException"));
+          replica(healthy).run(other -> eventually(() -> assertThat(healthy.running).isTrue()));
+          assertThat(broken.steps).startsWith("Gained", "stop while held", "Lost");
+        });
   }
 
   @Test
@@ -154,28 +146,24 @@ class LeaderOnlyTest {
     Poller first = new Poller();
     Poller second = new Poller();
     replica(first)
-        .run(
-            leader -> {
-              // Tenure has to see the bean running, or it takes the bean for one that still starts.
-              eventually(() -> assertThat(first.wasSeenRunning).isTrue());
-              replica(second)
-                  .run(
-                      standby -> {
-                        LeaderLatch latch =
-                            standby.getBean(CoordinationClient.class).latches().get(0);
-                        eventually(() -> assertThat(latch.standing().leader()).isPresent());
-                        first.running = false;
+        .run(leader -> {
+          // Tenure has to see the bean running, or it takes the bean for one that still starts.
+          eventually(() -> assertThat(first.wasSeenRunning).isTrue());
+          replica(second)
+              .run(standby -> {
+                LeaderLatch latch = standby.getBean(CoordinationClient.class).latches().get(0);
+                eventually(() -> assertThat(latch.standing().leader()).isPresent());
+                first.running = false;
 
-                        eventually(() -> assertThat(second.running).isTrue());
-                        assertThat(first.steps)
-                            .startsWith("Gained", "start", "stop while held", "Lost");
-                        assertThat(leader.getBean(LeaderScheduledTasks.class).problems())
-                            .singleElement()
-                            .asString()
-                            .endsWith("has stopped by itself");
-                      });
-              eventually(() -> assertThat(first.running).isTrue());
-            });
+                eventually(() -> assertThat(second.running).isTrue());
+                assertThat(first.steps).startsWith("Gained", "start", "stop while held", "Lost");
+                assertThat(leader.getBean(LeaderScheduledTasks.class).problems())
+                    .singleElement()
+                    .asString()
+                    .endsWith("has stopped by itself");
+              });
+          eventually(() -> assertThat(first.running).isTrue());
+        });
   }
 
   @Test
@@ -186,11 +174,10 @@ class LeaderOnlyTest {
       LeaderLatch latch = leader.leaderLatch("poller").start();
       eventually(() -> assertThat(latch.isLeader()).isTrue());
       replica(poller)
-          .run(
-              context -> {
-                context.start();
-                assertThat(poller.running).isFalse();
-              });
+          .run(context -> {
+            context.start();
+            assertThat(poller.running).isFalse();
+          });
     }
   }
 
@@ -204,12 +191,11 @@ class LeaderOnlyTest {
     replica(new Poller())
         .withBean(Job.class)
         .withPropertyValues("tenure.jobs.enabled=false")
-        .run(
-            context -> {
-              CoordinationClient client = context.getBean(CoordinationClient.class);
-              assertThat(client.latches()).isEmpty();
-              assertThat(client.jobs().list()).isEmpty();
-            });
+        .run(context -> {
+          CoordinationClient client = context.getBean(CoordinationClient.class);
+          assertThat(client.latches()).isEmpty();
+          assertThat(client.jobs().list()).isEmpty();
+        });
   }
 
   @ParameterizedTest
@@ -217,26 +203,25 @@ class LeaderOnlyTest {
   void neitherThatPropertyNorAPauseReachesAJobOfTheClient(boolean isPaused) {
     application
         .withPropertyValues("tenure.jobs.enabled=" + isPaused)
-        .run(
-            context -> {
-              CountDownLatch ran = new CountDownLatch(1);
-              Jobs jobs = context.getBean(CoordinationClient.class).jobs();
-              AtomicBoolean counts = new AtomicBoolean();
-              jobs.named("coded")
-                  .schedule(
-                      Schedule.every(Duration.ofSeconds(1)),
-                      (lease, due) -> {
-                        if (counts.get()) {
-                          ran.countDown();
-                        }
-                      });
-              if (isPaused) {
-                context.stop();
-              }
-              counts.set(true);
+        .run(context -> {
+          CountDownLatch ran = new CountDownLatch(1);
+          Jobs jobs = context.getBean(CoordinationClient.class).jobs();
+          AtomicBoolean counts = new AtomicBoolean();
+          jobs.named("coded")
+              .schedule(
+                  Schedule.every(Duration.ofSeconds(1)),
+                  (lease, due) -> {
+                    if (counts.get()) {
+                      ran.countDown();
+                    }
+                  });
+          if (isPaused) {
+            context.stop();
+          }
+          counts.set(true);
 
-              ran.await();
-            });
+          ran.await();
+        });
   }
 
   @Test
@@ -260,10 +245,9 @@ class LeaderOnlyTest {
             application.withBean(Eager.class), "Spring would start it in every replica",
             replica(new Poller()).withBean(Job.class).withPropertyValues("election=job"),
                 "two jobs or beans have the election 'job'")
-        .forEach(
-            (mistaken, message) ->
-                mistaken.run(
-                    context -> assertThat(context).getFailure().hasMessageContaining(message)));
+        .forEach((mistaken, message) ->
+            mistaken.run(
+                context -> assertThat(context).getFailure().hasMessageContaining(message)));
   }
 
   static class Outbox {

@@ -245,11 +245,10 @@ class LifecycleTest {
     assertThat(context.isActive()).isFalse();
 
     try (CoordinationClient next = CoordinationClient.create(STORE)) {
-      eventually(
-          () ->
-              assertThat(next.cells().get("schedule:exiting").orElseThrow().text())
-                  .as("the record of a finished run")
-                  .doesNotContain("running="));
+      eventually(() ->
+          assertThat(next.cells().get("schedule:exiting").orElseThrow().text())
+              .as("the record of a finished run")
+              .doesNotContain("running="));
     }
   }
 }

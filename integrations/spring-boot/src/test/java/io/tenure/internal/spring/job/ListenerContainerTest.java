@@ -100,32 +100,28 @@ class ListenerContainerTest {
                 first.complete(order);
                 mayReturn.join();
               })
-          .run(
-              leader -> {
-                jms.convertAndSend("orders", "first");
-                assertThat(answer(first)).isEqualTo("first");
-                Lease lease = leader.getBean(CoordinationClient.class).leases().get(0);
-                assertThat(leader.getBean(LeaderScheduledTasks.class).problems()).isEmpty();
-                Lifecycle listener = listenerOf(leader);
-                replica(form, second::complete)
-                    .run(
-                        standby -> {
-                          CompletableFuture<Void> closed =
-                              CompletableFuture.runAsync(leader::close);
-                          try {
-                            eventually(() -> assertThat(listener.isRunning()).isFalse());
-                            throughout(
-                                Duration.ofMillis(200), () -> assertThat(lease.isHeld()).isTrue());
-                            assertThat(listenerOf(standby).isRunning()).isFalse();
-                          } finally {
-                            mayReturn.complete(true);
-                          }
-                          answer(closed);
+          .run(leader -> {
+            jms.convertAndSend("orders", "first");
+            assertThat(answer(first)).isEqualTo("first");
+            Lease lease = leader.getBean(CoordinationClient.class).leases().get(0);
+            assertThat(leader.getBean(LeaderScheduledTasks.class).problems()).isEmpty();
+            Lifecycle listener = listenerOf(leader);
+            replica(form, second::complete)
+                .run(standby -> {
+                  CompletableFuture<Void> closed = CompletableFuture.runAsync(leader::close);
+                  try {
+                    eventually(() -> assertThat(listener.isRunning()).isFalse());
+                    throughout(Duration.ofMillis(200), () -> assertThat(lease.isHeld()).isTrue());
+                    assertThat(listenerOf(standby).isRunning()).isFalse();
+                  } finally {
+                    mayReturn.complete(true);
+                  }
+                  answer(closed);
 
-                          jms.convertAndSend("orders", "second");
-                          assertThat(answer(second)).isEqualTo("second");
-                        });
-              });
+                  jms.convertAndSend("orders", "second");
+                  assertThat(answer(second)).isEqualTo("second");
+                });
+          });
     } finally {
       service.stop();
     }

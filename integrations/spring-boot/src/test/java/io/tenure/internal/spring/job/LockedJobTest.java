@@ -66,22 +66,21 @@ class LockedJobTest {
 
   private static void assertThatItRunsUnderItsLock(Class<?> job, DataSource main) {
     application(job, main)
-        .run(
-            context -> {
-              CoordinationClient client = context.getBean(CoordinationClient.class);
-              Runnable work =
-                  () -> {
-                    assertThat(CurrentLease.get().name()).isEqualTo("ledger");
-                    write(main);
-                  };
-              int before = invoices(main);
-              assertThat(succeeds(context, work)).isTrue();
-              Lease competitor = client.lock("ledger").tryAcquire(Duration.ZERO).orElseThrow();
-              try (competitor) {
-                assertThat(succeeds(context, work)).isFalse();
-              }
-              assertThat(invoices(main)).isEqualTo(before + 1);
-            });
+        .run(context -> {
+          CoordinationClient client = context.getBean(CoordinationClient.class);
+          Runnable work =
+              () -> {
+                assertThat(CurrentLease.get().name()).isEqualTo("ledger");
+                write(main);
+              };
+          int before = invoices(main);
+          assertThat(succeeds(context, work)).isTrue();
+          Lease competitor = client.lock("ledger").tryAcquire(Duration.ZERO).orElseThrow();
+          try (competitor) {
+            assertThat(succeeds(context, work)).isFalse();
+          }
+          assertThat(invoices(main)).isEqualTo(before + 1);
+        });
   }
 
   @Test
@@ -111,33 +110,30 @@ class LockedJobTest {
         };
     DataSource main = database();
     application(Undeclared.class, main)
-        .run(
-            context -> {
-              ((Advised) context.getBean(Job.class)).addAdvice(1, skips);
-              Lease competitor =
-                  context
-                      .getBean(CoordinationClient.class)
-                      .lock("ledger")
-                      .tryAcquire(Duration.ZERO)
-                      .orElseThrow();
-              try (competitor) {
-                assertThat(succeeds(context, () -> write(main))).isTrue();
-              }
-              assertThat(invoices(main)).isZero();
-            });
+        .run(context -> {
+          ((Advised) context.getBean(Job.class)).addAdvice(1, skips);
+          Lease competitor =
+              context
+                  .getBean(CoordinationClient.class)
+                  .lock("ledger")
+                  .tryAcquire(Duration.ZERO)
+                  .orElseThrow();
+          try (competitor) {
+            assertThat(succeeds(context, () -> write(main))).isTrue();
+          }
+          assertThat(invoices(main)).isZero();
+        });
   }
 
   @Test
   void aDirectCallStillBeginsItsTransactionFirst() {
     application(Repeatable.class, database())
-        .run(
-            context -> {
-              try (Lease lease =
-                  context.getBean(CoordinationClient.class).lock("other").acquire()) {
-                assertThatThrownBy(() -> context.getBean(Job.class).run(lease))
-                    .hasMessageContaining("above READ COMMITTED");
-              }
-            });
+        .run(context -> {
+          try (Lease lease = context.getBean(CoordinationClient.class).lock("other").acquire()) {
+            assertThatThrownBy(() -> context.getBean(Job.class).run(lease))
+                .hasMessageContaining("above READ COMMITTED");
+          }
+        });
   }
 
   @Test
@@ -152,11 +148,10 @@ class LockedJobTest {
           }
         };
     application(OfTenant.class, database())
-        .run(
-            context -> {
-              ((Advised) context.getBean(Job.class)).addAdvice(1, setsTenant);
-              Runnable work = () -> assertThat(CurrentLease.get().name()).isEqualTo("ledger/north");
-              assertThat(succeeds(context, work)).isTrue();
-            });
+        .run(context -> {
+          ((Advised) context.getBean(Job.class)).addAdvice(1, setsTenant);
+          Runnable work = () -> assertThat(CurrentLease.get().name()).isEqualTo("ledger/north");
+          assertThat(succeeds(context, work)).isTrue();
+        });
   }
 }

@@ -54,19 +54,18 @@ class MongoFencingMishapsTest extends MongoApplications {
   @Test
   void aStuckKeyDoesNotCommitButAnotherKeyDoes() {
     onlyMongo(StuckKeyJob.class)
-        .run(
-            context -> {
-              SpringMongoGuard guard = context.getBean(SpringMongoGuard.class);
-              context
-                  .getBean(StuckKeyJob.class)
-                  .cancelOneKey(
-                      context.getBean(CoordinationClient.class),
-                      key -> mongo.insert(new Document(), key),
-                      lease ->
-                          assertThatThrownBy(
-                                  () -> inTransaction(context, "mongo", () -> guard.admit(lease)))
-                              .isInstanceOf(LeaseLostException.class));
-            });
+        .run(context -> {
+          SpringMongoGuard guard = context.getBean(SpringMongoGuard.class);
+          context
+              .getBean(StuckKeyJob.class)
+              .cancelOneKey(
+                  context.getBean(CoordinationClient.class),
+                  key -> mongo.insert(new Document(), key),
+                  lease ->
+                      assertThatThrownBy(
+                              () -> inTransaction(context, "mongo", () -> guard.admit(lease)))
+                          .isInstanceOf(LeaseLostException.class));
+        });
 
     assertThat(mongo.getCollection("sound").countDocuments()).isOne();
     assertThat(mongo.getCollection("stuck").countDocuments()).isZero();
@@ -75,16 +74,15 @@ class MongoFencingMishapsTest extends MongoApplications {
   @Test
   void anInterruptedJobOnTwoDatabasesEndsTheTransactionThatItHasGuardedItself() {
     besideSql(FencedJobs.OnBilling.class, "mongo")
-        .run(
-            context -> {
-              Lease lease = context.getBean(CoordinationClient.class).lock("own").acquire();
-              Runnable work =
-                  () -> {
-                    context.getBean(SpringMongoGuard.class).admit(lease);
-                    writeUntilInterrupted();
-                  };
-              assertThat(succeeds(context, work)).isFalse();
-            });
+        .run(context -> {
+          Lease lease = context.getBean(CoordinationClient.class).lock("own").acquire();
+          Runnable work =
+              () -> {
+                context.getBean(SpringMongoGuard.class).admit(lease);
+                writeUntilInterrupted();
+              };
+          assertThat(succeeds(context, work)).isFalse();
+        });
 
     assertIsFree("own");
   }
@@ -92,37 +90,34 @@ class MongoFencingMishapsTest extends MongoApplications {
   @Test
   void anInterruptedMethodEndsItsTransactionAndKeepsTheFlag() {
     onlyMongo(Orders.class)
-        .run(
-            context -> {
-              Orders orders = context.getBean(Orders.class);
-              assertThatThrownBy(() -> orders.fenced(this::writeUntilInterrupted));
-              assertThat(Thread.interrupted()).isTrue();
-              assertIsFree("stock");
+        .run(context -> {
+          Orders orders = context.getBean(Orders.class);
+          assertThatThrownBy(() -> orders.fenced(this::writeUntilInterrupted));
+          assertThat(Thread.interrupted()).isTrue();
+          assertIsFree("stock");
 
-              assertThatThrownBy(() -> orders.fencedOnMongo(this::writeUntilInterrupted));
-              assertThat(Thread.interrupted()).isTrue();
-              assertIsFree("orders");
-            });
+          assertThatThrownBy(() -> orders.fencedOnMongo(this::writeUntilInterrupted));
+          assertThat(Thread.interrupted()).isTrue();
+          assertIsFree("orders");
+        });
   }
 
   @Test
   void aMethodThatReturnsDespiteAnInterruptCommits() {
     onlyMongo(Orders.class)
-        .run(
-            context -> {
-              try {
-                context
-                    .getBean(Orders.class)
-                    .fenced(
-                        () -> {
-                          write();
-                          Thread.currentThread().interrupt();
-                        });
-              } finally {
-                assertThat(Thread.interrupted()).isTrue();
-              }
-              assertThat(orders()).isOne();
-            });
+        .run(context -> {
+          try {
+            context
+                .getBean(Orders.class)
+                .fenced(() -> {
+                  write();
+                  Thread.currentThread().interrupt();
+                });
+          } finally {
+            assertThat(Thread.interrupted()).isTrue();
+          }
+          assertThat(orders()).isOne();
+        });
   }
 
   @Test
@@ -156,18 +151,17 @@ class MongoFencingMishapsTest extends MongoApplications {
         assertLogs(
             "the MongoTemplate 'own'",
             () ->
-                application.run(
-                    context -> {
-                      Orders orders = context.getBean(Orders.class);
-                      orders.fenced(this::write);
-                      assertThat(context.getBeanFactory().containsSingleton("own")).isFalse();
-                      context.getBean("own");
-                      orders.fenced(this::write);
-                      orders.fenced(this::write);
-                      assertThat(context.getBean(CoordinationClient.class).health().problems())
-                          .anyMatch(it -> it.contains("the MongoTemplate 'own'"));
-                      assertThat(ClientLog.flush(TimeUnit.MINUTES.toNanos(1))).isTrue();
-                    }));
+                application.run(context -> {
+                  Orders orders = context.getBean(Orders.class);
+                  orders.fenced(this::write);
+                  assertThat(context.getBeanFactory().containsSingleton("own")).isFalse();
+                  context.getBean("own");
+                  orders.fenced(this::write);
+                  orders.fenced(this::write);
+                  assertThat(context.getBean(CoordinationClient.class).health().problems())
+                      .anyMatch(it -> it.contains("the MongoTemplate 'own'"));
+                  assertThat(ClientLog.flush(TimeUnit.MINUTES.toNanos(1))).isTrue();
+                }));
 
     assertThat(log).containsOnlyOnce("the MongoTemplate '");
   }
@@ -176,18 +170,17 @@ class MongoFencingMishapsTest extends MongoApplications {
   void aMethodOnSqlIsRefusedIfOnlyATransactionOfMongoIsOpen() {
     for (String primary : List.of("billing", "none", "mongo")) {
       besideSql(Orders.class, primary)
-          .run(
-              context -> {
-                Orders orders = context.getBean(Orders.class);
-                Runnable write = () -> FencedJobs.write(sql);
-                assertRefused(context, () -> orders.supportsSql(write));
-                if (primary.equals("mongo")) {
-                  inTransaction(context, "mongo", () -> orders.fenced(this::write));
-                } else {
-                  assertRefused(context, () -> orders.fenced(write));
-                }
-                inTransaction(context, "mongo", () -> orders.joinsMongo(this::write));
-              });
+          .run(context -> {
+            Orders orders = context.getBean(Orders.class);
+            Runnable write = () -> FencedJobs.write(sql);
+            assertRefused(context, () -> orders.supportsSql(write));
+            if (primary.equals("mongo")) {
+              inTransaction(context, "mongo", () -> orders.fenced(this::write));
+            } else {
+              assertRefused(context, () -> orders.fenced(write));
+            }
+            inTransaction(context, "mongo", () -> orders.joinsMongo(this::write));
+          });
       // The next application has a new store, whose tokens begin again.
       mongo.dropCollection("tenure_fence");
     }

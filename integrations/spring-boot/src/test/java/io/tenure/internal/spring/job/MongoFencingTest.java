@@ -41,23 +41,22 @@ class MongoFencingTest extends MongoApplications {
   @Test
   void aJobCommitsOrRollsBackAndIsRefusedAfterItsSuccessorsSeal() {
     onlyMongo(Plain.class)
-        .run(
-            context -> {
-              assertThat(succeeds(context, this::write)).isTrue();
-              failure(
-                  context,
-                  () -> {
-                    write();
-                    throw new IllegalStateException("the job fails");
-                  });
-              assertThat(problems(context)).isEmpty();
+        .run(context -> {
+          assertThat(succeeds(context, this::write)).isTrue();
+          failure(
+              context,
+              () -> {
+                write();
+                throw new IllegalStateException("the job fails");
+              });
+          assertThat(problems(context)).isEmpty();
 
-              marks.seal("job", SUCCESSOR);
-              Lease lease = context.getBean(CoordinationClient.class).lock("job").acquire();
-              assertThatThrownBy(() -> context.getBean(Job.class).run(lease))
-                  .isInstanceOf(StaleTokenException.class);
-              assertThat(orders()).isOne();
-            });
+          marks.seal("job", SUCCESSOR);
+          Lease lease = context.getBean(CoordinationClient.class).lock("job").acquire();
+          assertThatThrownBy(() -> context.getBean(Job.class).run(lease))
+              .isInstanceOf(StaleTokenException.class);
+          assertThat(orders()).isOne();
+        });
   }
 
   @Test
@@ -68,16 +67,14 @@ class MongoFencingTest extends MongoApplications {
       marks.admit(former, "job", FencingToken.of(1));
       mongo.getCollection("orders").insertOne(former, new Document());
       CompletableFuture<Void> committed =
-          CompletableFuture.runAsync(
-              () -> {
-                until("the seal waits", this::isSealWaiting);
-                former.commitTransaction();
-              });
+          CompletableFuture.runAsync(() -> {
+            until("the seal waits", this::isSealWaiting);
+            former.commitTransaction();
+          });
 
       onlyMongo(Plain.class)
-          .run(
-              context ->
-                  assertThat(succeeds(context, () -> assertThat(orders()).isOne())).isTrue());
+          .run(context ->
+              assertThat(succeeds(context, () -> assertThat(orders()).isOne())).isTrue());
       answer(committed);
     }
   }
@@ -91,30 +88,28 @@ class MongoFencingTest extends MongoApplications {
       marks.admit(former, "b", FencingToken.of(1));
       mongo.getCollection("orders").insertOne(former, new Document());
       CompletableFuture<Void> committed =
-          CompletableFuture.runAsync(
-              () -> {
-                until("the seal waits", this::isSealWaiting);
-                former.commitTransaction();
-              });
+          CompletableFuture.runAsync(() -> {
+            until("the seal waits", this::isSealWaiting);
+            former.commitTransaction();
+          });
 
       onlyMongo(Orders.class)
-          .run(
-              context -> {
-                Lease both =
-                    context.getBean(CoordinationClient.class).lockAll(List.of("a", "b")).acquire();
-                Runnable work =
-                    () -> {
-                      context.getBean(SpringMongoGuard.class).admit(both);
-                      assertThat(orders()).isOne();
-                    };
-                inTransaction(context, "mongo", work);
-                assertThat(marks.highWaterMark("a")).contains(both.token());
-                assertThat(marks.highWaterMark("b")).contains(both.token());
+          .run(context -> {
+            Lease both =
+                context.getBean(CoordinationClient.class).lockAll(List.of("a", "b")).acquire();
+            Runnable work =
+                () -> {
+                  context.getBean(SpringMongoGuard.class).admit(both);
+                  assertThat(orders()).isOne();
+                };
+            inTransaction(context, "mongo", work);
+            assertThat(marks.highWaterMark("a")).contains(both.token());
+            assertThat(marks.highWaterMark("b")).contains(both.token());
 
-                marks.seal("b", SUCCESSOR);
-                assertThatThrownBy(() -> inTransaction(context, "mongo", work))
-                    .isInstanceOf(StaleTokenException.class);
-              });
+            marks.seal("b", SUCCESSOR);
+            assertThatThrownBy(() -> inTransaction(context, "mongo", work))
+                .isInstanceOf(StaleTokenException.class);
+          });
       answer(committed);
     }
   }
@@ -130,113 +125,107 @@ class MongoFencingTest extends MongoApplications {
   @Test
   void theLabelsOfAJobsTransactionApply() {
     onlyMongo(WithLabel.class)
-        .run(
-            context ->
-                assertThat(failure(context, () -> null))
-                    .hasStackTraceContaining("Not enough data-bearing nodes"));
+        .run(context ->
+            assertThat(failure(context, () -> null))
+                .hasStackTraceContaining("Not enough data-bearing nodes"));
   }
 
   @Test
   void aFencedMethodIsGuardedUnderEachOfItsNames() {
     onlyMongo(Orders.class)
-        .run(
-            context -> {
-              Orders orders = context.getBean(Orders.class);
-              orders.fenced(() -> orders.fenced(this::write));
-              assertThat(problems(context)).isEmpty();
+        .run(context -> {
+          Orders orders = context.getBean(Orders.class);
+          orders.fenced(() -> orders.fenced(this::write));
+          assertThat(problems(context)).isEmpty();
 
-              marks.seal("stock", SUCCESSOR);
-              assertThatThrownBy(() -> orders.fenced(this::write))
-                  .isInstanceOf(StaleTokenException.class);
-              assertThat(orders()).isOne();
-            });
+          marks.seal("stock", SUCCESSOR);
+          assertThatThrownBy(() -> orders.fenced(this::write))
+              .isInstanceOf(StaleTokenException.class);
+          assertThat(orders()).isOne();
+        });
   }
 
   @Test
   void aFencedMethodJoinsATransactionThatHasReadUnlessItMissesAnotherHoldersWrites() {
     onlyMongo(Orders.class)
-        .run(
-            context -> {
-              Orders orders = context.getBean(Orders.class);
-              orders.fenced(this::write);
-              inTransaction(
-                  context,
-                  "mongo",
-                  () -> {
-                    orders();
-                    orders.fenced(this::write);
-                  });
+        .run(context -> {
+          Orders orders = context.getBean(Orders.class);
+          orders.fenced(this::write);
+          inTransaction(
+              context,
+              "mongo",
+              () -> {
+                orders();
+                orders.fenced(this::write);
+              });
 
-              Runnable missesAWrite =
-                  () -> {
-                    orders();
-                    answer(CompletableFuture.runAsync(() -> orders.fenced(this::write)));
-                    orders.fenced(this::write);
-                  };
-              assertThatThrownBy(() -> inTransaction(context, "mongo", missesAWrite))
-                  .isInstanceOf(DataAccessException.class)
-                  .hasMessageContaining("WriteConflict");
-              assertThat(orders()).isEqualTo(3);
-            });
+          Runnable missesAWrite =
+              () -> {
+                orders();
+                answer(CompletableFuture.runAsync(() -> orders.fenced(this::write)));
+                orders.fenced(this::write);
+              };
+          assertThatThrownBy(() -> inTransaction(context, "mongo", missesAWrite))
+              .isInstanceOf(DataAccessException.class)
+              .hasMessageContaining("WriteConflict");
+          assertThat(orders()).isEqualTo(3);
+        });
   }
 
   @Test
   void aNewTransactionDoesNotWaitForTheOneThatItHasSuspended() {
     onlyMongo(Orders.class)
-        .run(
-            context -> {
-              Orders orders = context.getBean(Orders.class);
-              assertThatThrownBy(() -> orders.fenced(() -> orders.fencedOnMongo(this::write)))
-                  .hasMessageContaining("a suspended transaction of this thread");
-            });
+        .run(context -> {
+          Orders orders = context.getBean(Orders.class);
+          assertThatThrownBy(() -> orders.fenced(() -> orders.fencedOnMongo(this::write)))
+              .hasMessageContaining("a suspended transaction of this thread");
+        });
   }
 
   @Test
   void aNewLockIsRefusedOnceItsCallersTransactionHasASnapshot() {
     onlyMongo(Orders.class)
-        .run(
-            context -> {
-              Orders orders = context.getBean(Orders.class);
-              Consumer<Runnable> afterARead =
-                  call ->
-                      inTransaction(
-                          context,
-                          "mongo",
-                          () -> {
-                            mongo.findAll(Document.class, "customers");
-                            call.run();
-                          });
-              orders.fenced(this::write);
+        .run(context -> {
+          Orders orders = context.getBean(Orders.class);
+          Consumer<Runnable> afterARead =
+              call ->
+                  inTransaction(
+                      context,
+                      "mongo",
+                      () -> {
+                        mongo.findAll(Document.class, "customers");
+                        call.run();
+                      });
+          orders.fenced(this::write);
 
-              assertThatThrownBy(() -> afterARead.accept(() -> orders.locked(this::write)))
-                  .hasMessageContainingAll(".locked(", "snapshot is older", "REQUIRES_NEW");
+          assertThatThrownBy(() -> afterARead.accept(() -> orders.locked(this::write)))
+              .hasMessageContainingAll(".locked(", "snapshot is older", "REQUIRES_NEW");
 
-              inTransaction(context, "mongo", () -> orders.locked(this::write));
-              afterARead.accept(() -> orders.separate(this::write));
-              afterARead.accept(() -> orders.joinsMongo(this::write));
-              orders.locked(() -> afterARead.accept(() -> orders.locked(this::write)));
-              assertThat(orders()).isEqualTo(5);
-              assertThat(problems(context)).isEmpty();
-            });
+          inTransaction(context, "mongo", () -> orders.locked(this::write));
+          afterARead.accept(() -> orders.separate(this::write));
+          afterARead.accept(() -> orders.joinsMongo(this::write));
+          orders.locked(() -> afterARead.accept(() -> orders.locked(this::write)));
+          assertThat(orders()).isEqualTo(5);
+          assertThat(problems(context)).isEmpty();
+        });
   }
 
   @Test
   void aMethodInAnAfterCommitListenerGetsANewTransaction() {
     onlyMongo(Orders.class)
-        .run(
-            context -> {
-              Orders orders = context.getBean(Orders.class);
-              TransactionSynchronization listener =
-                  new TransactionSynchronization() {
-                    @Override
-                    public void afterCommit() {
-                      orders.joinsMongo(MongoFencingTest.this::write);
-                    }
-                  };
-              orders.joinsMongo(
-                  () -> TransactionSynchronizationManager.registerSynchronization(listener));
-              assertThat(orders()).isOne();
-            });
+        .run(context -> {
+          Orders orders = context.getBean(Orders.class);
+          TransactionSynchronization listener =
+              new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                  orders.joinsMongo(MongoFencingTest.this::write);
+                }
+              };
+          orders.joinsMongo(
+              () -> TransactionSynchronizationManager.registerSynchronization(listener));
+          assertThat(orders()).isOne();
+        });
   }
 
   static class ReactiveOrders {
@@ -255,33 +244,30 @@ class MongoFencingTest extends MongoApplications {
       Mono<Document> insert =
           Mono.defer(() -> new ReactiveMongoTemplate(factory).insert(new Document(), "orders"));
       onlyMongo(ReactiveOrders.class)
-          .run(
-              context -> {
-                Mono<Document> locked = context.getBean(ReactiveOrders.class).locked(insert);
+          .run(context -> {
+            Mono<Document> locked = context.getBean(ReactiveOrders.class).locked(insert);
 
-                assertThatThrownBy(transaction.transactional(insert.then(locked))::block)
-                    .hasMessageContainingAll(".locked(", "snapshot is older");
+            assertThatThrownBy(transaction.transactional(insert.then(locked))::block)
+                .hasMessageContainingAll(".locked(", "snapshot is older");
 
-                transaction.transactional(locked.then(locked)).block();
-                assertThat(orders()).isEqualTo(3);
-              });
+            transaction.transactional(locked.then(locked)).block();
+            assertThat(orders()).isEqualTo(3);
+          });
     }
   }
 
   @Test
   void theGuardsBeanNeedsATransaction() {
     onlyMongo(Orders.class)
-        .run(
-            context -> {
-              Orders orders = context.getBean(Orders.class);
-              Runnable admit =
-                  () -> context.getBean(SpringMongoGuard.class).admit(CurrentLease.get());
+        .run(context -> {
+          Orders orders = context.getBean(Orders.class);
+          Runnable admit = () -> context.getBean(SpringMongoGuard.class).admit(CurrentLease.get());
 
-              assertThatThrownBy(() -> orders.locked(admit)).hasMessageContaining("no transaction");
-              assertThat(marks.highWaterMark("orders")).isEmpty();
-              orders.separate(admit);
-              assertThat(marks.highWaterMark("orders")).isPresent();
-            });
+          assertThatThrownBy(() -> orders.locked(admit)).hasMessageContaining("no transaction");
+          assertThat(marks.highWaterMark("orders")).isEmpty();
+          orders.separate(admit);
+          assertThat(marks.highWaterMark("orders")).isPresent();
+        });
   }
 
   @Test
@@ -302,11 +288,10 @@ class MongoFencingTest extends MongoApplications {
             () ->
                 besideSql(Plain.class, "billing")
                     .withBean(Orders.class)
-                    .run(
-                        context -> {
-                          assertOnlySqlIsGuarded(context, "job");
-                          context.getBean(Orders.class).fenced(() -> {});
-                        }));
+                    .run(context -> {
+                      assertOnlySqlIsGuarded(context, "job");
+                      context.getBean(Orders.class).fenced(() -> {});
+                    }));
 
     assertThat(log.lines())
         .filteredOn(line -> line.contains(note))
@@ -337,11 +322,10 @@ class MongoFencingTest extends MongoApplications {
   @Test
   void aJobThatNamesMongoKeepsItsSqlGuardAndIsToldHowToGuardMongo() {
     besideSql(OnMongo.class, "billing")
-        .run(
-            context -> {
-              assertOnlySqlIsGuarded(context, "job");
-              assertThat(problems(context)).singleElement().asString().contains("SpringMongoGuard");
-            });
+        .run(context -> {
+          assertOnlySqlIsGuarded(context, "job");
+          assertThat(problems(context)).singleElement().asString().contains("SpringMongoGuard");
+        });
   }
 
   private void assertOnlySqlIsGuarded(ApplicationContext context, String row) throws Exception {
@@ -361,11 +345,10 @@ class MongoFencingTest extends MongoApplications {
   @Test
   void aMethodOnSqlKeepsItsGuardAlsoInsideATransactionOfMongo() {
     besideSql(Orders.class, "mongo")
-        .run(
-            context -> {
-              Orders orders = context.getBean(Orders.class);
-              inTransaction(context, "mongo", () -> orders.fencedOnSql(() -> {}));
-            });
+        .run(context -> {
+          Orders orders = context.getBean(Orders.class);
+          inTransaction(context, "mongo", () -> orders.fencedOnSql(() -> {}));
+        });
 
     assertThat(sqlMarks()).containsExactly("orders");
     assertThat(mongo.getCollectionNames()).isEmpty();
@@ -374,11 +357,10 @@ class MongoFencingTest extends MongoApplications {
   @Test
   void aMethodOnMongoInsideASqlTransactionGetsBothGuards() {
     besideSql(Orders.class, "billing")
-        .run(
-            context -> {
-              Orders orders = context.getBean(Orders.class);
-              inTransaction(context, "billing", () -> orders.fencedOnMongo(this::write));
-            });
+        .run(context -> {
+          Orders orders = context.getBean(Orders.class);
+          inTransaction(context, "billing", () -> orders.fencedOnMongo(this::write));
+        });
 
     assertThat(sqlMarks()).containsExactly("orders");
     assertThat(marks.highWaterMark("orders")).isPresent();

@@ -108,18 +108,17 @@ class MongoGuardsOnEveryStoreTest {
         .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
         .withPropertyValues(
             "tenure.store=" + store, "tenure.allow-two-holders-after-data-loss=true")
-        .run(
-            context -> {
-              CoordinationClient locks = context.getBean(CoordinationClient.class);
-              Lease former = locks.lock("account").acquire();
-              former.close();
-              try (Lease current = locks.lock("account").acquire()) {
-                assertTheFieldRefuses(former, current);
-                assertTheTransactionRefuses(former, current);
-              }
-              assertALostLeaseIsRefused(
-                  locks.lock("account").atMostFor(Duration.ofSeconds(1)).acquire());
-            });
+        .run(context -> {
+          CoordinationClient locks = context.getBean(CoordinationClient.class);
+          Lease former = locks.lock("account").acquire();
+          former.close();
+          try (Lease current = locks.lock("account").acquire()) {
+            assertTheFieldRefuses(former, current);
+            assertTheTransactionRefuses(former, current);
+          }
+          assertALostLeaseIsRefused(
+              locks.lock("account").atMostFor(Duration.ofSeconds(1)).acquire());
+        });
   }
 
   private void assertTheFieldRefuses(Lease former, Lease current) {

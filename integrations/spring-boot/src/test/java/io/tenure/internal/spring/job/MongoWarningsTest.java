@@ -81,11 +81,10 @@ class MongoWarningsTest extends MongoApplications {
           .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
           .withPropertyValues("tenure.store=memory:")
           .withBean(bean)
-          .run(
-              context ->
-                  assertThat(context)
-                      .getFailure()
-                      .hasStackTraceContaining("Reactive writes cannot be fenced"));
+          .run(context ->
+              assertThat(context)
+                  .getFailure()
+                  .hasStackTraceContaining("Reactive writes cannot be fenced"));
     }
   }
 
@@ -159,11 +158,10 @@ class MongoWarningsTest extends MongoApplications {
                 "mongodb://127.0.0.1:%d/?serverSelectionTimeoutMS=600000"
                     .formatted(silent.getLocalPort()))) {
       on(patient, true, onlyMongo(Plain.class))
-          .run(
-              context -> {
-                assertThat(context).hasNotFailed();
-                assertThat(isChecking()).isTrue();
-              });
+          .run(context -> {
+            assertThat(context).hasNotFailed();
+            assertThat(isChecking()).isTrue();
+          });
     }
     eventually(() -> assertThat(isChecking()).isFalse());
   }
@@ -198,11 +196,10 @@ class MongoWarningsTest extends MongoApplications {
     return assertLogs(
         "io.tenure",
         () ->
-            application.run(
-                context -> {
-                  work.accept(context);
-                  eventually(() -> assertThat(isChecking()).isFalse());
-                  assertThat(ClientLog.flush(TimeUnit.MINUTES.toNanos(1))).isTrue();
-                }));
+            application.run(context -> {
+              work.accept(context);
+              eventually(() -> assertThat(isChecking()).isFalse());
+              assertThat(ClientLog.flush(TimeUnit.MINUTES.toNanos(1))).isTrue();
+            }));
   }
 }

@@ -79,30 +79,27 @@ class PrimaryBeansTest {
 
   private void assertReported(Class<? extends Job> job, String rivals) {
     String log =
-        logOf(
-            () ->
-                application
-                    .withBean(job)
-                    .run(
-                        context -> {
-                          assertThat(context.getBean(CoordinationClient.class).health().problems())
-                              .filteredOn(problem -> problem.contains("it cannot run"))
-                              .singleElement()
-                              .asString()
-                              .contains(job.getSimpleName() + ".run", rivals, "@Primary");
-                          assertThat(succeeds(context, () -> {})).isFalse();
-                        }));
+        logOf(() ->
+            application
+                .withBean(job)
+                .run(context -> {
+                  assertThat(context.getBean(CoordinationClient.class).health().problems())
+                      .filteredOn(problem -> problem.contains("it cannot run"))
+                      .singleElement()
+                      .asString()
+                      .contains(job.getSimpleName() + ".run", rivals, "@Primary");
+                  assertThat(succeeds(context, () -> {})).isFalse();
+                }));
     assertThat(log).contains("it cannot run, because none of the " + rivals);
   }
 
   private void assertRuns(Class<? extends Job> job) {
     application
         .withBean(job)
-        .run(
-            context -> {
-              assertThat(problems(context)).noneMatch(it -> it.contains("it cannot run"));
-              assertThat(succeeds(context, () -> {})).isTrue();
-            });
+        .run(context -> {
+          assertThat(problems(context)).noneMatch(it -> it.contains("it cannot run"));
+          assertThat(succeeds(context, () -> {})).isTrue();
+        });
   }
 
   private void assertSilent(Class<? extends Job> job) {
@@ -228,11 +225,10 @@ class PrimaryBeansTest {
 
     new ApplicationContextRunner()
         .withBean(PlatformTransactionManager.class, () -> new DataSourceTransactionManager(billing))
-        .run(
-            parent -> {
-              application = application.withParent(parent);
-              assertRuns(Plain.class);
-            });
+        .run(parent -> {
+          application = application.withParent(parent);
+          assertRuns(Plain.class);
+        });
   }
 
   private void twoSourcesAndOneManager() {

@@ -96,13 +96,12 @@ class RetryableJobTest {
     application(Joins.class, main)
         .withUserConfiguration(Retries.class)
         .withPropertyValues("tenure.jobs.enabled=false")
-        .run(
-            context -> {
-              try (Lease lease = context.getBean(CoordinationClient.class).lock("job").acquire()) {
-                assertThatThrownBy(() -> context.getBean(Job.class).run(lease))
-                    .hasMessageContaining("@Retryable");
-              }
-            });
+        .run(context -> {
+          try (Lease lease = context.getBean(CoordinationClient.class).lock("job").acquire()) {
+            assertThatThrownBy(() -> context.getBean(Job.class).run(lease))
+                .hasMessageContaining("@Retryable");
+          }
+        });
   }
 
   @Test
@@ -117,12 +116,11 @@ class RetryableJobTest {
         };
     application(Separate.class, main)
         .withUserConfiguration(Retries.class)
-        .run(
-            context -> {
-              assertThat(succeeds(context, failsFirst)).isTrue();
-              assertThat(calls).hasValue(2);
-              assertThat(invoices(main)).isOne();
-              assertThat(problems(context)).isEmpty();
-            });
+        .run(context -> {
+          assertThat(succeeds(context, failsFirst)).isTrue();
+          assertThat(calls).hasValue(2);
+          assertThat(invoices(main)).isOne();
+          assertThat(problems(context)).isEmpty();
+        });
   }
 }

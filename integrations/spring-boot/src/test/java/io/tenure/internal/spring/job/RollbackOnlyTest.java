@@ -180,69 +180,63 @@ class RollbackOnlyTest {
   @EnumSource
   void aGuardedCallIsToldWhyNothingIsStored(Form form) {
     withService()
-        .run(
-            context -> {
-              Service service = context.getBean(Service.class);
-              Runnable work = () -> writeAndSkipABadItem(context);
+        .run(context -> {
+          Service service = context.getBean(Service.class);
+          Runnable work = () -> writeAndSkipABadItem(context);
 
-              assertExplained(
-                  catchThrowable(() -> form.call.accept(service, work)), SPRINGS_MESSAGE);
-            });
+          assertExplained(catchThrowable(() -> form.call.accept(service, work)), SPRINGS_MESSAGE);
+        });
   }
 
   @ParameterizedTest
   @EnumSource
   void aCommittedCallGetsNoAdviceIfTheTransactionOfItsListenerRollsBack(Form form) {
     withService()
-        .run(
-            context -> {
-              Service service = context.getBean(Service.class);
-              TransactionSynchronization listener =
-                  new TransactionSynchronization() {
-                    @Override
-                    public void afterCommit() {
-                      service.separate(() -> writeAndSkipABadItem(context));
-                    }
-                  };
-              Runnable work =
-                  () -> {
-                    write(database);
-                    TransactionSynchronizationManager.registerSynchronization(listener);
-                  };
+        .run(context -> {
+          Service service = context.getBean(Service.class);
+          TransactionSynchronization listener =
+              new TransactionSynchronization() {
+                @Override
+                public void afterCommit() {
+                  service.separate(() -> writeAndSkipABadItem(context));
+                }
+              };
+          Runnable work =
+              () -> {
+                write(database);
+                TransactionSynchronizationManager.registerSynchronization(listener);
+              };
 
-              assertThat(catchThrowable(() -> form.call.accept(service, work)))
-                  .hasMessage(SPRINGS_MESSAGE);
-              assertThat(invoices(database)).isOne();
-            });
+          assertThat(catchThrowable(() -> form.call.accept(service, work)))
+              .hasMessage(SPRINGS_MESSAGE);
+          assertThat(invoices(database)).isOne();
+        });
   }
 
   @Test
   void aDryRunStillReturnsNormally() {
     withService()
-        .run(
-            context -> {
-              Runnable dryRun =
-                  () -> {
-                    write(database);
-                    TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
-                  };
+        .run(context -> {
+          Runnable dryRun =
+              () -> {
+                write(database);
+                TransactionAspectSupport.currentTransactionStatus().setRollbackOnly();
+              };
 
-              context.getBean(Service.class).lockedAndTransactional(dryRun);
+          context.getBean(Service.class).lockedAndTransactional(dryRun);
 
-              assertThat(invoices(database)).isZero();
-            });
+          assertThat(invoices(database)).isZero();
+        });
   }
 
   @Test
   void aMethodThatIsNotFencedKeepsSpringsMessage() {
     withService()
-        .run(
-            context -> {
-              Service service = context.getBean(Service.class);
+        .run(context -> {
+          Service service = context.getBean(Service.class);
 
-              assertThat(
-                      catchThrowable(() -> service.unfenced(() -> writeAndSkipABadItem(context))))
-                  .hasMessage(SPRINGS_MESSAGE);
-            });
+          assertThat(catchThrowable(() -> service.unfenced(() -> writeAndSkipABadItem(context))))
+              .hasMessage(SPRINGS_MESSAGE);
+        });
   }
 }

@@ -56,12 +56,11 @@ class RunSettingsTest {
     application
         .withBean(Mails.class)
         .withPropertyValues("limit=" + limit, "drain=7m")
-        .run(
-            context -> {
-              QueuedLatch latch =
-                  (QueuedLatch) context.getBean(CoordinationClient.class).latches().get(0);
-              assertThat(latch.drainBoundNanos()).isEqualTo(Duration.ofMinutes(7).toNanos());
-            });
+        .run(context -> {
+          QueuedLatch latch =
+              (QueuedLatch) context.getBean(CoordinationClient.class).latches().get(0);
+          assertThat(latch.drainBoundNanos()).isEqualTo(Duration.ofMinutes(7).toNanos());
+        });
   }
 
   @ParameterizedTest
@@ -80,11 +79,10 @@ class RunSettingsTest {
             "spring.task.scheduling.shutdown.await-termination=" + awaits,
             "spring.task.scheduling.shutdown.await-termination-period=" + period,
             "drain=" + drain)
-        .run(
-            context ->
-                assertThat(context.getBean(LeaderScheduledTasks.class).problems())
-                    .hasSize(warnings)
-                    .allMatch(warning -> warning.contains("set drainWithin = \"120s\"")));
+        .run(context ->
+            assertThat(context.getBean(LeaderScheduledTasks.class).problems())
+                .hasSize(warnings)
+                .allMatch(warning -> warning.contains("set drainWithin = \"120s\"")));
   }
 
   static class FailsOnce {
@@ -142,11 +140,10 @@ class RunSettingsTest {
     application
         .withBean(ObservationRegistry.class, () -> registry)
         .withBean(job)
-        .run(
-            context -> {
-              answer(ended);
-              check.accept(context);
-            });
+        .run(context -> {
+          answer(ended);
+          check.accept(context);
+        });
     return ended.join();
   }
 
@@ -174,10 +171,9 @@ class RunSettingsTest {
             observe(
                 FailingTenants.class,
                 context ->
-                    eventually(
-                        () ->
-                            assertThat(context.getBean(FailingTenants.class).attempts)
-                                .hasValueGreaterThan(FailingTenants.COUNT)));
+                    eventually(() ->
+                        assertThat(context.getBean(FailingTenants.class).attempts)
+                            .hasValueGreaterThan(FailingTenants.COUNT)));
 
     assertThat(assertLogs(failure, failForAllKeys).lines())
         .filteredOn(line -> line.contains(failure))
@@ -209,16 +205,15 @@ class RunSettingsTest {
     application
         .withBean(ObservationRegistry.class, () -> registry)
         .withBean(FailsOnce.class)
-        .run(
-            context -> {
-              List<Observation> seen = context.getBean(FailsOnce.class).seen;
-              eventually(() -> assertThat(seen).hasSizeGreaterThan(2));
-              Observation.Context failed = seen.get(0).getContext();
-              Observation.Context next = seen.get(1).getContext();
-              assertThat(failed.getName()).isEqualTo("tasks.scheduled.execution");
-              assertThat(failed.getError()).isInstanceOf(IOException.class);
-              assertThat(failed.toString()).contains("outcome='ERROR'");
-              assertThat(next.toString()).contains("outcome='SUCCESS'");
-            });
+        .run(context -> {
+          List<Observation> seen = context.getBean(FailsOnce.class).seen;
+          eventually(() -> assertThat(seen).hasSizeGreaterThan(2));
+          Observation.Context failed = seen.get(0).getContext();
+          Observation.Context next = seen.get(1).getContext();
+          assertThat(failed.getName()).isEqualTo("tasks.scheduled.execution");
+          assertThat(failed.getError()).isInstanceOf(IOException.class);
+          assertThat(failed.toString()).contains("outcome='ERROR'");
+          assertThat(next.toString()).contains("outcome='SUCCESS'");
+        });
   }
 }

@@ -67,14 +67,13 @@ class ScheduledMethodTest {
     application
         .withPropertyValues("long.drain=-1s")
         .withBean(LongJob.class)
-        .run(
-            context ->
-                assertThat(
-                        new SetupFailureAnalyzer()
-                            .analyze(context.getStartupFailure())
-                            .getDescription())
-                    .startsWith("@LeaderScheduled on ")
-                    .contains("a drain time must not be negative"));
+        .run(context ->
+            assertThat(
+                    new SetupFailureAnalyzer()
+                        .analyze(context.getStartupFailure())
+                        .getDescription())
+                .startsWith("@LeaderScheduled on ")
+                .contains("a drain time must not be negative"));
   }
 
   static class LimitedJob {
@@ -93,24 +92,19 @@ class ScheduledMethodTest {
     application
         .withPropertyValues("delay=1h", "limit=10ms")
         .withBean(LimitedJob.class)
-        .run(
-            context -> {
-              Jobs jobs = context.getBean(CoordinationClient.class).jobs();
-              eventually(
-                  () ->
-                      assertThat(
-                              jobs.status("limited")
-                                  .flatMap(JobStatus::lastRun)
-                                  .map(JobRun::outcome))
-                          .contains(JobRun.Outcome.GIVEN_UP));
+        .run(context -> {
+          Jobs jobs = context.getBean(CoordinationClient.class).jobs();
+          eventually(() ->
+              assertThat(jobs.status("limited").flatMap(JobStatus::lastRun).map(JobRun::outcome))
+                  .contains(JobRun.Outcome.GIVEN_UP));
 
-              JobStatus status = jobs.status("limited").orElseThrow();
-              JobRun run = status.lastRun().orElseThrow();
-              assertThat(run.attempt()).isOne();
-              assertThat(run.error()).contains(TimeoutException.class.getName());
-              assertThat(status.nextDue().orElseThrow())
-                  .isAfter(run.due().plus(Duration.ofMinutes(59)));
-            });
+          JobStatus status = jobs.status("limited").orElseThrow();
+          JobRun run = status.lastRun().orElseThrow();
+          assertThat(run.attempt()).isOne();
+          assertThat(run.error()).contains(TimeoutException.class.getName());
+          assertThat(status.nextDue().orElseThrow())
+              .isAfter(run.due().plus(Duration.ofMinutes(59)));
+        });
   }
 
   @ParameterizedTest
@@ -123,14 +117,13 @@ class ScheduledMethodTest {
     application
         .withPropertyValues("delay=" + delay, "limit=" + limit)
         .withBean(LimitedJob.class)
-        .run(
-            context ->
-                assertThat(
-                        new SetupFailureAnalyzer()
-                            .analyze(context.getStartupFailure())
-                            .getDescription())
-                    .startsWith("@LeaderScheduled on ")
-                    .contains(reason));
+        .run(context ->
+            assertThat(
+                    new SetupFailureAnalyzer()
+                        .analyze(context.getStartupFailure())
+                        .getDescription())
+                .startsWith("@LeaderScheduled on ")
+                .contains(reason));
   }
 
   static class DisabledJob {

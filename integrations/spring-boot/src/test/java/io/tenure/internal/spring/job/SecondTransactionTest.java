@@ -56,20 +56,19 @@ class SecondTransactionTest {
     Runnable application =
         () ->
             application(OnBilling.class, main, billing)
-                .run(
-                    context -> {
-                      assertThat(failure(context, Executors.callable(() -> write(billing))))
-                          .hasMessageContainingAll("create the table", "readOnly = true");
-                      assertThat(invoices(owner)).isZero();
+                .run(context -> {
+                  assertThat(failure(context, Executors.callable(() -> write(billing))))
+                      .hasMessageContainingAll("create the table", "readOnly = true");
+                  assertThat(invoices(owner)).isZero();
 
-                      try (Connection connection = owner.getConnection()) {
-                        JdbcFencingGuard.onTable("tenure_fence").createTable(connection);
-                      }
-                      new JdbcTemplate(owner).execute("GRANT ALL ON tenure_fence TO clerk");
-                      assertThat(succeeds(context, () -> write(billing))).isTrue();
-                      assertThat(invoices(owner)).isOne();
-                      assertThat(problems(context)).isEmpty();
-                    });
+                  try (Connection connection = owner.getConnection()) {
+                    JdbcFencingGuard.onTable("tenure_fence").createTable(connection);
+                  }
+                  new JdbcTemplate(owner).execute("GRANT ALL ON tenure_fence TO clerk");
+                  assertThat(succeeds(context, () -> write(billing))).isTrue();
+                  assertThat(invoices(owner)).isOne();
+                  assertThat(problems(context)).isEmpty();
+                });
     Logs.assertLogs(
         "OnBilling.run(io.tenure.Lease) throws java.lang.Exception cannot run yet", application);
   }
@@ -102,32 +101,31 @@ class SecondTransactionTest {
             "billing",
             PlatformTransactionManager.class,
             () -> isGuarded ? manager : new Opaque(manager))
-        .run(
-            context -> {
-              Callable<?> losesConnection =
-                  () -> {
-                    write(billing);
-                    int session =
-                        new JdbcTemplate(main).queryForObject("SELECT SESSION_ID()", Integer.class);
-                    return new JdbcTemplate(
-                            new DriverManagerDataSource(((DriverManagerDataSource) main).getUrl()))
-                        .queryForObject("SELECT ABORT_SESSION(?)", Boolean.class, session);
-                  };
-              assertThat(failure(context, losesConnection))
-                  .hasMessageContainingAll("nothing is committed", "remove fenced = true");
-              Callable<?> marksRollback =
-                  () -> {
-                    write(billing);
-                    new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
-                        .executeWithoutResult(status -> status.setRollbackOnly());
-                    return null;
-                  };
-              assertThat(failure(context, marksRollback)).hasMessageContaining("rollback-only");
-              assertThat(invoices(billing)).isZero();
+        .run(context -> {
+          Callable<?> losesConnection =
+              () -> {
+                write(billing);
+                int session =
+                    new JdbcTemplate(main).queryForObject("SELECT SESSION_ID()", Integer.class);
+                return new JdbcTemplate(
+                        new DriverManagerDataSource(((DriverManagerDataSource) main).getUrl()))
+                    .queryForObject("SELECT ABORT_SESSION(?)", Boolean.class, session);
+              };
+          assertThat(failure(context, losesConnection))
+              .hasMessageContainingAll("nothing is committed", "remove fenced = true");
+          Callable<?> marksRollback =
+              () -> {
+                write(billing);
+                new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
+                    .executeWithoutResult(status -> status.setRollbackOnly());
+                return null;
+              };
+          assertThat(failure(context, marksRollback)).hasMessageContaining("rollback-only");
+          assertThat(invoices(billing)).isZero();
 
-              assertThat(succeeds(context, () -> write(billing))).isTrue();
-              assertThat(invoices(billing)).isOne();
-            });
+          assertThat(succeeds(context, () -> write(billing))).isTrue();
+          assertThat(invoices(billing)).isOne();
+        });
   }
 
   @Test
@@ -179,19 +177,18 @@ class SecondTransactionTest {
 
       admin.execute("DELETE FROM invoice");
       application(OnBilling.class, main, clerk)
-          .run(
-              context -> {
-                Runnable promotes =
-                    () -> {
-                      admin.execute("SET GLOBAL read_only = OFF");
-                      write(clerk);
-                    };
-                assertThat(failure(context, Executors.callable(promotes)))
-                    .hasMessageContaining("has become writable");
-                assertThat(invoices(clerk)).isZero();
-                assertThat(succeeds(context, promotes)).isTrue();
-                assertThat(invoices(clerk)).isOne();
-              });
+          .run(context -> {
+            Runnable promotes =
+                () -> {
+                  admin.execute("SET GLOBAL read_only = OFF");
+                  write(clerk);
+                };
+            assertThat(failure(context, Executors.callable(promotes)))
+                .hasMessageContaining("has become writable");
+            assertThat(invoices(clerk)).isZero();
+            assertThat(succeeds(context, promotes)).isTrue();
+            assertThat(invoices(clerk)).isOne();
+          });
     }
   }
 
@@ -210,12 +207,11 @@ class SecondTransactionTest {
 
   private static void assertThatAMissingPrivilegeFailsTheRun(DataSource billing) {
     application(OnBilling.class, database(), billing)
-        .run(
-            context -> {
-              assertThat(failure(context, Executors.callable(() -> write(billing))))
-                  .hasMessageContainingAll("cannot be fenced", "grant it", "readOnly = true");
-              assertThat(invoices(billing)).isZero();
-            });
+        .run(context -> {
+          assertThat(failure(context, Executors.callable(() -> write(billing))))
+              .hasMessageContainingAll("cannot be fenced", "grant it", "readOnly = true");
+          assertThat(invoices(billing)).isZero();
+        });
     assertThatADefinedGuardFailsTheRun(billing);
   }
 
@@ -236,17 +232,16 @@ class SecondTransactionTest {
               });
         };
     application(OnBilling.class, main, replica)
-        .run(
-            context -> {
-              assertThat(succeeds(context, work)).isTrue();
-              assertThat(invoices(main)).isOne();
-              assertThat(outcome).hasValue(TransactionSynchronization.STATUS_ROLLED_BACK);
-              assertThat(problems(context))
-                  .singleElement()
-                  .asString()
-                  .contains("is read-only", "readOnly = true");
-              assertThat(succeeds(context, () -> write(replica))).isFalse();
-            });
+        .run(context -> {
+          assertThat(succeeds(context, work)).isTrue();
+          assertThat(invoices(main)).isOne();
+          assertThat(outcome).hasValue(TransactionSynchronization.STATUS_ROLLED_BACK);
+          assertThat(problems(context))
+              .singleElement()
+              .asString()
+              .contains("is read-only", "readOnly = true");
+          assertThat(succeeds(context, () -> write(replica))).isFalse();
+        });
     assertThatADefinedGuardFailsTheRun(replica);
   }
 

@@ -47,17 +47,15 @@ class SpreadSettingTest {
         .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
         .withPropertyValues("tenure.store=memory:", "tenure.lease-ttl=5m", property)
         .withBean(ThreeJobs.class)
-        .run(
-            context -> {
-              CoordinationClient client = context.getBean(CoordinationClient.class);
-              eventually(
-                  () -> assertThat(client.latches()).hasSize(3).allMatch(LeaderLatch::isLeader));
+        .run(context -> {
+          CoordinationClient client = context.getBean(CoordinationClient.class);
+          eventually(() -> assertThat(client.latches()).hasSize(3).allMatch(LeaderLatch::isLeader));
 
-              assertThat(client.latches())
-                  .filteredOn(SpreadSettingTest::hasRank)
-                  .extracting(LeaderLatch::name)
-                  .containsExactlyInAnyOrder(spread.split(" ", -1));
-            });
+          assertThat(client.latches())
+              .filteredOn(SpreadSettingTest::hasRank)
+              .extracting(LeaderLatch::name)
+              .containsExactlyInAnyOrder(spread.split(" ", -1));
+        });
   }
 
   private static boolean hasRank(LeaderLatch latch) {

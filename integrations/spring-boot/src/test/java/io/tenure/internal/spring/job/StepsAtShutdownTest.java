@@ -33,24 +33,22 @@ class StepsAtShutdownTest {
         .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
         .withPropertyValues("tenure.store=memory:", "tenure.lease-ttl=5m")
         .withBean("pool", DisposableBean.class, () -> () -> log.add("pool closed"))
-        .run(
-            context -> {
-              start(context.getBean(CoordinationClient.class));
-              inStep.await();
-            });
+        .run(context -> {
+          start(context.getBean(CoordinationClient.class));
+          inStep.await();
+        });
 
     assertThat(log).containsExactly("step finished", "step finished", "pool closed");
     assertThat(answer(keptItsPlace)).isTrue();
   }
 
   private void start(CoordinationClient client) {
-    client.onEvent(
-        event -> {
-          if (event instanceof CoordinationEvent.Resigning it
-              && List.of("outbox", "mail/1/0").contains(it.name())) {
-            resigning.countDown();
-          }
-        });
+    client.onEvent(event -> {
+      if (event instanceof CoordinationEvent.Resigning it
+          && List.of("outbox", "mail/1/0").contains(it.name())) {
+        resigning.countDown();
+      }
+    });
     SingletonTask.startSteps(client.leaderLatch("outbox").drainWithin(LONG), LONG, lease -> step());
     SingletonTask.startShardSteps(
         client.leaderLatch("mail").drainWithin(LONG),

@@ -57,10 +57,8 @@ class StuckKeyJob {
         eventually(() -> assertThat(leases).containsKey(key));
       }
       jobs.forKey("stuck").cancel(JOB);
-      eventually(
-          () ->
-              assertThat(client.health().problems())
-                  .anyMatch(it -> it.contains("are stuck (stuck)")));
+      eventually(() ->
+          assertThat(client.health().problems()).anyMatch(it -> it.contains("are stuck (stuck)")));
       whileStuck.accept(leases.get("stuck"));
       assertThat(leases.get("sound").isHeld()).isTrue();
     } finally {
@@ -68,15 +66,12 @@ class StuckKeyJob {
     }
     eventually(
         () -> assertThat(client.health().problems()).noneMatch(it -> it.contains("are stuck")));
-    eventually(
-        () ->
-            assertThat(jobs.forKey("sound").status(JOB).flatMap(JobStatus::lastSuccess))
-                .isPresent());
+    eventually(() ->
+        assertThat(jobs.forKey("sound").status(JOB).flatMap(JobStatus::lastSuccess)).isPresent());
     // The leader has waited for the sound key, and only then resigns for a new token.
     FencingToken spent = leases.get("stuck").token();
-    eventually(
-        () ->
-            assertThat(jobs.status(JOB).flatMap(JobStatus::leader))
-                .hasValueSatisfying(leader -> assertThat(leader.token()).isGreaterThan(spent)));
+    eventually(() ->
+        assertThat(jobs.status(JOB).flatMap(JobStatus::leader))
+            .hasValueSatisfying(leader -> assertThat(leader.token()).isGreaterThan(spent)));
   }
 }

@@ -118,9 +118,8 @@ class StuckRunTest {
             .properties("tenure.store=memory:")
             .run()) {
       CoordinationClient client = context.getBean(CoordinationClient.class);
-      eventually(
-          () ->
-              assertThat(client.jobs().status("reports").flatMap(JobStatus::lastRun)).isPresent());
+      eventually(() ->
+          assertThat(client.jobs().status("reports").flatMap(JobStatus::lastRun)).isPresent());
 
       assertThat(context.getBean(JdbcTemplate.class).queryForList("SELECT * FROM reports"))
           .isEmpty();
@@ -140,15 +139,14 @@ class StuckRunTest {
       client.jobs().runNow("reports");
 
       try (Socket hanging = silent.accept()) {
-        eventually(
-            () ->
-                assertThat(
-                        client
-                            .jobs()
-                            .status("reports")
-                            .flatMap(JobStatus::lastRun)
-                            .map(JobRun::outcome))
-                    .contains(JobRun.Outcome.SUCCEEDED));
+        eventually(() ->
+            assertThat(
+                    client
+                        .jobs()
+                        .status("reports")
+                        .flatMap(JobStatus::lastRun)
+                        .map(JobRun::outcome))
+                .contains(JobRun.Outcome.SUCCEEDED));
         assertThat(scene.lateWrite).isNotDone();
       }
 

@@ -92,13 +92,12 @@ class TableCheckTest {
   @Test
   void theGuardsBeanIsLeftToTheFirstRun() {
     application(Yearly.class, source)
-        .run(
-            context -> {
-              awaitCheck(context);
+        .run(context -> {
+          awaitCheck(context);
 
-              assertThat(context.getBeanFactory().getSingletonNames())
-                  .doesNotContain("springFencingGuard");
-            });
+          assertThat(context.getBeanFactory().getSingletonNames())
+              .doesNotContain("springFencingGuard");
+        });
   }
 
   @Test
@@ -114,14 +113,12 @@ class TableCheckTest {
         };
 
     String log =
-        logOf(
-            () ->
-                application(Yearly.class, down)
-                    .run(
-                        context -> {
-                          started.complete(null);
-                          awaitCheck(context);
-                        }));
+        logOf(() ->
+            application(Yearly.class, down)
+                .run(context -> {
+                  started.complete(null);
+                  awaitCheck(context);
+                }));
 
     assertThat(log).doesNotContain("cannot run yet");
   }

@@ -103,11 +103,10 @@ class AfterCommitTest {
               begin.complete(null);
             }
           };
-      transaction.executeWithoutResult(
-          status -> {
-            TransactionSynchronizationManager.registerSynchronization(callback);
-            work.run();
-          });
+      transaction.executeWithoutResult(status -> {
+        TransactionSynchronizationManager.registerSynchronization(callback);
+        work.run();
+      });
       result.join();
       assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
     }
@@ -242,12 +241,11 @@ class AfterCommitTest {
       callback.run(
           transaction,
           () ->
-              separate.executeWithoutResult(
-                  status -> {
-                    points.transactional(this::add);
-                    assertThat(points.stock().isHeld()).isTrue();
-                    status.setRollbackOnly();
-                  }));
+              separate.executeWithoutResult(status -> {
+                points.transactional(this::add);
+                assertThat(points.stock().isHeld()).isTrue();
+                status.setRollbackOnly();
+              }));
     }
     assertThat(read(jdbc)).isZero();
   }
@@ -260,20 +258,18 @@ class AfterCommitTest {
     audit.execute("CREATE TABLE points AS SELECT 0 AS n");
 
     new TransactionTemplate(new DataSourceTransactionManager(second))
-        .executeWithoutResult(
-            status -> {
-              audit.update("UPDATE points SET n = 1");
-              transaction.executeWithoutResult(
-                  inner ->
-                      TransactionSynchronizationManager.registerSynchronization(
-                          new TransactionSynchronization() {
-                            @Override
-                            public void afterCommit() {
-                              points.transactional(AfterCommitTest.this::add);
-                            }
-                          }));
-              status.setRollbackOnly();
-            });
+        .executeWithoutResult(status -> {
+          audit.update("UPDATE points SET n = 1");
+          transaction.executeWithoutResult(inner ->
+              TransactionSynchronizationManager.registerSynchronization(
+                  new TransactionSynchronization() {
+                    @Override
+                    public void afterCommit() {
+                      points.transactional(AfterCommitTest.this::add);
+                    }
+                  }));
+          status.setRollbackOnly();
+        });
 
     assertThat(read(jdbc)).isOne();
     assertThat(read(audit)).isZero();

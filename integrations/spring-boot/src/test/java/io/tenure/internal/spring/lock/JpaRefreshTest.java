@@ -26,59 +26,53 @@ class JpaRefreshTest {
 
   @Test
   void aMethodCanTurnTheRefreshOff() {
-    shop.withPurchase(
-        purchase -> {
-          shop.meanwhile("UPDATE Purchase SET total = 5");
-          shop.service.withoutRefresh(() -> assertThat(purchase.total).isZero());
-          shop.service.locked(() -> assertThat(purchase.total).isEqualTo(5));
-        });
+    shop.withPurchase(purchase -> {
+      shop.meanwhile("UPDATE Purchase SET total = 5");
+      shop.service.withoutRefresh(() -> assertThat(purchase.total).isZero());
+      shop.service.locked(() -> assertThat(purchase.total).isEqualTo(5));
+    });
   }
 
   @Test
   void aLoadedCollectionIsRefreshed() {
-    shop.withPurchase(
-        purchase -> {
-          assertThat(purchase.tags).containsExactly("gift");
-          shop.meanwhile("INSERT INTO Purchase_tags VALUES (1, 'paid')");
-          shop.meanwhile("UPDATE Purchase SET total = 5, version = 1");
-          shop.service.locked(
-              () -> {
-                assertThat(purchase.total).isEqualTo(5);
-                purchase.tags.add("express");
-              });
-        });
+    shop.withPurchase(purchase -> {
+      assertThat(purchase.tags).containsExactly("gift");
+      shop.meanwhile("INSERT INTO Purchase_tags VALUES (1, 'paid')");
+      shop.meanwhile("UPDATE Purchase SET total = 5, version = 1");
+      shop.service.locked(() -> {
+        assertThat(purchase.total).isEqualTo(5);
+        purchase.tags.add("express");
+      });
+    });
     assertThat(shop.jdbc.queryForList("SELECT tags FROM Purchase_tags", String.class))
         .containsExactlyInAnyOrder("gift", "paid", "express");
   }
 
   @Test
   void deletedEntitiesLeaveTheSessionWithTheirCollections() {
-    shop.withPurchase(
-        purchase -> {
-          Shop.Remark remark = shop.entities.find(Shop.Remark.class, 1L);
-          assertThat(purchase.tags).hasSize(1);
-          shop.deleteAll();
-          shop.service.locked(() -> shop.entities.persist(new Shop.Coupon()));
-          assertThat(shop.entities.contains(purchase)).isFalse();
-          assertThat(shop.entities.contains(remark)).isFalse();
-          assertThat(shop.entities.unwrap(Session.class).getStatistics().getCollectionCount())
-              .isZero();
-        });
+    shop.withPurchase(purchase -> {
+      Shop.Remark remark = shop.entities.find(Shop.Remark.class, 1L);
+      assertThat(purchase.tags).hasSize(1);
+      shop.deleteAll();
+      shop.service.locked(() -> shop.entities.persist(new Shop.Coupon()));
+      assertThat(shop.entities.contains(purchase)).isFalse();
+      assertThat(shop.entities.contains(remark)).isFalse();
+      assertThat(shop.entities.unwrap(Session.class).getStatistics().getCollectionCount()).isZero();
+    });
     assertThat(shop.number("SELECT count(*) FROM Purchase")).isZero();
   }
 
   @Test
   void theBackReferenceOfAnEntityIsAPlaceholder() {
-    shop.withPurchase(
-        purchase -> {
-          Shop.Remark remark = shop.entities.find(Shop.Remark.class, 1L);
-          Object[] values =
-              shop.entities
-                  .unwrap(SessionImplementor.class)
-                  .getEntityPersister(null, remark)
-                  .getValues(remark);
-          assertThat(values).filteredOn(Values::isPlaceholder).hasSize(1);
-        });
+    shop.withPurchase(purchase -> {
+      Shop.Remark remark = shop.entities.find(Shop.Remark.class, 1L);
+      Object[] values =
+          shop.entities
+              .unwrap(SessionImplementor.class)
+              .getEntityPersister(null, remark)
+              .getValues(remark);
+      assertThat(values).filteredOn(Values::isPlaceholder).hasSize(1);
+    });
     assertThat(Values.isPlaceholder(LazyPropertyInitializer.UNFETCHED_PROPERTY)).isTrue();
   }
 
@@ -98,37 +92,34 @@ class JpaRefreshTest {
   }
 
   private static void assertThatOnlyTheResultIsSkipped(Shop shop) {
-    shop.transaction.executeWithoutResult(
-        status -> {
-          shop.jdbc.update("UPDATE Remark SET stars = 3");
-          Object result =
+    shop.transaction.executeWithoutResult(status -> {
+      shop.jdbc.update("UPDATE Remark SET stars = 3");
+      Object result =
+          shop.entities
+              .createNativeQuery("SELECT 1 AS id, 250 AS amount", Shop.Total.class)
+              .getSingleResult();
+      Shop.Purchase purchase =
+          (Shop.Purchase)
               shop.entities
-                  .createNativeQuery("SELECT 1 AS id, 250 AS amount", Shop.Total.class)
+                  .createNativeQuery("SELECT * FROM Purchase", Shop.Purchase.class)
                   .getSingleResult();
-          Shop.Purchase purchase =
-              (Shop.Purchase)
-                  shop.entities
-                      .createNativeQuery("SELECT * FROM Purchase", Shop.Purchase.class)
-                      .getSingleResult();
-          shop.meanwhile("UPDATE Purchase SET total = 5");
-          shop.service.locked(() -> purchase.total++);
-          assertThat(shop.entities.contains(result)).isTrue();
-        });
+      shop.meanwhile("UPDATE Purchase SET total = 5");
+      shop.service.locked(() -> purchase.total++);
+      assertThat(shop.entities.contains(result)).isTrue();
+    });
     assertThat(shop.number("SELECT total FROM Purchase")).isEqualTo(6);
     assertThat(shop.number("SELECT stars FROM Remark")).isEqualTo(3);
 
     shop.jdbc.execute("ALTER TABLE Remark RENAME COLUMN stars TO moons");
     try {
-      assertThatThrownBy(
-              () ->
-                  shop.transaction.executeWithoutResult(
-                      status -> {
-                        shop.entities
-                            .createNativeQuery(
-                                "SELECT id, owner, moons AS stars FROM Remark", Shop.Remark.class)
-                            .getResultList();
-                        shop.service.locked(() -> {});
-                      }))
+      assertThatThrownBy(() ->
+              shop.transaction.executeWithoutResult(status -> {
+                shop.entities
+                    .createNativeQuery(
+                        "SELECT id, owner, moons AS stars FROM Remark", Shop.Remark.class)
+                    .getResultList();
+                shop.service.locked(() -> {});
+              }))
           .hasStackTraceContaining("LoadedEntities");
     } finally {
       shop.jdbc.execute("ALTER TABLE Remark RENAME COLUMN moons TO stars");

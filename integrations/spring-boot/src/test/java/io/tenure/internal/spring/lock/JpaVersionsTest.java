@@ -34,11 +34,10 @@ class JpaVersionsTest {
   }
 
   private static void afterUpdate(Consumer<Shop.Purchase> work) {
-    shop.withPurchase(
-        purchase -> {
-          update();
-          work.accept(purchase);
-        });
+    shop.withPurchase(purchase -> {
+      update();
+      work.accept(purchase);
+    });
   }
 
   private static void query() {
@@ -68,28 +67,25 @@ class JpaVersionsTest {
   @ParameterizedTest
   @MethodSource("changes")
   void aChangeByTheCallerFails(Consumer<Shop.Purchase> change) {
-    assertConflict(
-        () ->
-            afterUpdate(
-                purchase -> {
-                  shop.service.stock(() -> {});
-                  change.accept(purchase);
-                }));
+    assertConflict(() ->
+        afterUpdate(purchase -> {
+          shop.service.stock(() -> {});
+          change.accept(purchase);
+        }));
     assertThat(shop.number("SELECT version FROM Purchase")).isOne();
   }
 
   @ParameterizedTest
   @MethodSource("changes")
   void aChangeByTheLockedMethodSucceeds(Consumer<Shop.Purchase> change) {
-    afterUpdate(
-        purchase -> {
-          shop.service.locked(() -> change.accept(purchase));
-          // This query begins a flush that runs the entity's callback, but writes nothing.
-          shop.entities.createQuery("FROM Remark WHERE stars = 9").getResultList();
-          assertThat(purchase.tags).isNotEmpty();
-          shop.entities.merge(purchase);
-          query();
-        });
+    afterUpdate(purchase -> {
+      shop.service.locked(() -> change.accept(purchase));
+      // This query begins a flush that runs the entity's callback, but writes nothing.
+      shop.entities.createQuery("FROM Remark WHERE stars = 9").getResultList();
+      assertThat(purchase.tags).isNotEmpty();
+      shop.entities.merge(purchase);
+      query();
+    });
     assertThat(shop.number("SELECT version FROM Purchase")).isGreaterThan(1);
     assertThat(total()).isGreaterThanOrEqualTo(100);
   }
@@ -97,29 +93,25 @@ class JpaVersionsTest {
   @ParameterizedTest
   @MethodSource("changes")
   void aChangeByTheCallerFailsAfterOneByTheLockedMethod(Consumer<Shop.Purchase> change) {
-    assertConflict(
-        () ->
-            afterUpdate(
-                purchase -> {
-                  shop.service.locked(() -> change.accept(purchase));
-                  change.accept(purchase);
-                }));
+    assertConflict(() ->
+        afterUpdate(purchase -> {
+          shop.service.locked(() -> change.accept(purchase));
+          change.accept(purchase);
+        }));
   }
 
   @Test
   void theCallerMayMergeChildrenThatTheLockedMethodHasAdded() {
-    afterUpdate(
-        purchase -> {
-          shop.service.locked(
-              () -> {
-                for (long id = 2; id <= 5; id++) {
-                  Shop.Remark remark = new Shop.Remark();
-                  remark.id = id;
-                  purchase.remarks.add(remark);
-                }
-              });
-          shop.entities.merge(purchase);
-        });
+    afterUpdate(purchase -> {
+      shop.service.locked(() -> {
+        for (long id = 2; id <= 5; id++) {
+          Shop.Remark remark = new Shop.Remark();
+          remark.id = id;
+          purchase.remarks.add(remark);
+        }
+      });
+      shop.entities.merge(purchase);
+    });
     assertThat(shop.number("SELECT count(*) FROM Remark")).isEqualTo(5);
   }
 
@@ -134,88 +126,77 @@ class JpaVersionsTest {
   @ParameterizedTest
   @MethodSource("nextSteps")
   void noLaterStepLetsTheCallersChangeThrough(Runnable step) {
-    assertConflict(
-        () ->
-            afterUpdate(
-                purchase -> {
-                  shop.service.stock(() -> {});
-                  purchase.total++;
-                  step.run();
-                }));
+    assertConflict(() ->
+        afterUpdate(purchase -> {
+          shop.service.stock(() -> {});
+          purchase.total++;
+          step.run();
+        }));
     assertThat(total()).isEqualTo(100);
   }
 
   @Test
   void theCallerOfAnUnchangedEntityMayChangeIt() {
-    shop.withPurchase(
-        purchase -> {
-          shop.service.stock(() -> {});
-          purchase.total++;
-        });
+    shop.withPurchase(purchase -> {
+      shop.service.stock(() -> {});
+      purchase.total++;
+    });
     assertThat(total()).isOne();
   }
 
   @Test
   void laterAndNestedLockedCallsMayChangeTheEntity() {
-    afterUpdate(
-        purchase -> {
-          shop.service.stock(() -> {});
-          shop.service.locked(
-              () -> {
-                shop.service.withoutRefresh(() -> purchase.total++);
-                purchase.total++;
-                shop.entities.flush();
-              });
-          shop.service.locked(() -> purchase.total++);
-        });
+    afterUpdate(purchase -> {
+      shop.service.stock(() -> {});
+      shop.service.locked(() -> {
+        shop.service.withoutRefresh(() -> purchase.total++);
+        purchase.total++;
+        shop.entities.flush();
+      });
+      shop.service.locked(() -> purchase.total++);
+    });
     assertThat(total()).isEqualTo(103);
   }
 
   @Test
   void aLockedCallerIsACallerToo() {
-    assertConflict(
-        () ->
-            shop.service.locked(
-                () ->
-                    afterUpdate(
-                        purchase -> {
-                          shop.service.stock(() -> {});
-                          purchase.total++;
-                        })));
+    assertConflict(() ->
+        shop.service.locked(() ->
+            afterUpdate(purchase -> {
+              shop.service.stock(() -> {});
+              purchase.total++;
+            })));
   }
 
   @Test
   void aLaterTransactionOfTheSameViewFailsToo() {
-    shop.inView(
-        purchase -> {
-          update();
-          shop.service.locked(() -> purchase.total++);
-          update();
-          shop.service.locked(() -> purchase.total++);
-          shop.transaction.executeWithoutResult(status -> query());
-          assertConflict(() -> shop.transaction.executeWithoutResult(status -> purchase.total = 0));
-        });
+    shop.inView(purchase -> {
+      update();
+      shop.service.locked(() -> purchase.total++);
+      update();
+      shop.service.locked(() -> purchase.total++);
+      shop.transaction.executeWithoutResult(status -> query());
+      assertConflict(() -> shop.transaction.executeWithoutResult(status -> purchase.total = 0));
+    });
     assertThat(total()).isEqualTo(202);
   }
 
   @Test
   void theCallerMayChangeWhatItHasReadAgainItself() {
-    afterUpdate(
-        purchase -> {
-          shop.service.stock(() -> {});
-          shop.entities.refresh(purchase);
-          purchase.total++;
-        });
+    afterUpdate(purchase -> {
+      shop.service.stock(() -> {});
+      shop.entities.refresh(purchase);
+      purchase.total++;
+    });
     assertThat(total()).isEqualTo(101);
   }
 
   @Test
   void theInverseSideOfAnAssociationDoesNotCount() {
-    afterUpdate(
-        purchase -> {
-          shop.service.stock(() -> {});
-          purchase.lines.add(Shop.line(purchase, 2));
-        });
+    afterUpdate(purchase -> {
+      shop.service.stock(() -> {});
+      purchase.lines.add(Shop.line(purchase, 2));
+    });
     assertThat(shop.number("SELECT count(*) FROM Line")).isEqualTo(2);
   }
 
@@ -231,19 +212,16 @@ class JpaVersionsTest {
   void onlyALockedMethodMayRemoveTheEntity(Consumer<Shop.Line> removal) {
     Consumer<Consumer<Shop.Line>> withUpdatedLine =
         work ->
-            shop.withPurchase(
-                purchase -> {
-                  Shop.Line line = shop.entities.find(Shop.Line.class, 1L);
-                  shop.meanwhile("UPDATE Line SET version = version + 1");
-                  work.accept(line);
-                });
-    assertConflict(
-        () ->
-            withUpdatedLine.accept(
-                line -> {
-                  shop.service.stock(() -> {});
-                  removal.accept(line);
-                }));
+            shop.withPurchase(purchase -> {
+              Shop.Line line = shop.entities.find(Shop.Line.class, 1L);
+              shop.meanwhile("UPDATE Line SET version = version + 1");
+              work.accept(line);
+            });
+    assertConflict(() ->
+        withUpdatedLine.accept(line -> {
+          shop.service.stock(() -> {});
+          removal.accept(line);
+        }));
 
     withUpdatedLine.accept(line -> shop.service.locked(() -> removal.accept(line)));
     assertThat(shop.number("SELECT count(*) FROM Line")).isZero();
@@ -251,18 +229,15 @@ class JpaVersionsTest {
 
   @Test
   void anExplicitOptimisticLockStillFailsUnlessTheLockedMethodUpdatesTheEntity() {
-    assertConflict(
-        () ->
-            afterUpdate(
-                purchase -> {
-                  shop.entities.lock(purchase, LockModeType.OPTIMISTIC);
-                  shop.service.stock(() -> {});
-                }));
-    afterUpdate(
-        purchase -> {
+    assertConflict(() ->
+        afterUpdate(purchase -> {
           shop.entities.lock(purchase, LockModeType.OPTIMISTIC);
-          shop.service.locked(() -> purchase.total++);
-        });
+          shop.service.stock(() -> {});
+        }));
+    afterUpdate(purchase -> {
+      shop.entities.lock(purchase, LockModeType.OPTIMISTIC);
+      shop.service.locked(() -> purchase.total++);
+    });
     assertThat(total()).isEqualTo(201);
   }
 
@@ -270,16 +245,14 @@ class JpaVersionsTest {
   void concurrentDebitsThatLoadBeforeTheLockAreExact() {
     IntStream.range(0, 40)
         .parallel()
-        .forEach(
-            i -> {
-              Consumer<Shop.Purchase> debit =
-                  purchase -> shop.service.locked(() -> purchase.total--);
-              if (i % 2 == 0) {
-                shop.inView(debit);
-              } else {
-                shop.withPurchase(debit);
-              }
-            });
+        .forEach(i -> {
+          Consumer<Shop.Purchase> debit = purchase -> shop.service.locked(() -> purchase.total--);
+          if (i % 2 == 0) {
+            shop.inView(debit);
+          } else {
+            shop.withPurchase(debit);
+          }
+        });
     assertThat(total()).isEqualTo(-40);
   }
 }

@@ -44,15 +44,14 @@ class LockStartupTest {
   void aLazyBeanGetsItsGuardAtStartupAndStaysLazy() {
     application
         .withUserConfiguration(Reports.class)
-        .run(
-            context -> {
-              assertThat(context.getBeanFactory().containsSingleton("springFencingGuard")).isTrue();
-              assertThat(
-                      context
-                          .getBeanFactory()
-                          .containsSingleton(context.getBeanNamesForType(Reports.class)[0]))
-                  .isFalse();
-            });
+        .run(context -> {
+          assertThat(context.getBeanFactory().containsSingleton("springFencingGuard")).isTrue();
+          assertThat(
+                  context
+                      .getBeanFactory()
+                      .containsSingleton(context.getBeanNamesForType(Reports.class)[0]))
+              .isFalse();
+        });
   }
 
   static class Job {
@@ -146,12 +145,11 @@ class LockStartupTest {
   void aScheduledMethodWithALockGetsAWarning() {
     application
         .withBean(LikeShedLock.class)
-        .run(
-            context ->
-                assertThat(problems(context))
-                    .singleElement()
-                    .asString()
-                    .contains("every replica", "@LeaderScheduled"));
+        .run(context ->
+            assertThat(problems(context))
+                .singleElement()
+                .asString()
+                .contains("every replica", "@LeaderScheduled"));
   }
 
   static class Cache {
@@ -225,11 +223,10 @@ class LockStartupTest {
 
   @Test
   void aMistakeReachesTheClientOfAParentContext() {
-    application.run(
-        parent ->
-            application
-                .withParent(parent)
-                .withBean(LikeShedLock.class)
-                .run(child -> assertThat(problems(parent)).hasSize(1)));
+    application.run(parent ->
+        application
+            .withParent(parent)
+            .withBean(LikeShedLock.class)
+            .run(child -> assertThat(problems(parent)).hasSize(1)));
   }
 }

@@ -40,78 +40,72 @@ class NestedMonoTest {
 
   @Test
   void itSharesTheLeaseEvenThroughACallWithAnotherName() {
-    withAccounts(
-        accounts -> {
-          Mono<Lease> nested = accounts.locked("b", other -> accounts.locked("a", Mono::just));
-          Lease lease =
-              accounts
-                  .locked(
-                      "a",
-                      outer ->
-                          nested.doOnNext(
-                              inner -> assertThat(inner).isSameAs(outer).matches(Lease::isHeld)))
-                  .block();
-          assertThat(lease.isHeld()).isFalse();
-        });
+    withAccounts(accounts -> {
+      Mono<Lease> nested = accounts.locked("b", other -> accounts.locked("a", Mono::just));
+      Lease lease =
+          accounts
+              .locked(
+                  "a",
+                  outer ->
+                      nested.doOnNext(
+                          inner -> assertThat(inner).isSameAs(outer).matches(Lease::isHeld)))
+              .block();
+      assertThat(lease.isHeld()).isFalse();
+    });
   }
 
   @Test
   void nestedCallsShareTheLeaseOneAfterTheOtherAndStillExcludeEachOther() {
-    withAccounts(
-        accounts -> {
-          CompletableFuture<String> work = new CompletableFuture<>();
-          Mono<String> running = accounts.locked("a", lease -> Mono.fromFuture(work));
-          Mono<String> beside =
-              accounts
-                  .locked("a", lease -> Mono.just("shared"))
-                  .onErrorReturn(LockNotAcquiredException.class, "excluded");
-          Mono<String> together = Mono.zip(running, beside.doOnNext(work::complete), (a, b) -> b);
+    withAccounts(accounts -> {
+      CompletableFuture<String> work = new CompletableFuture<>();
+      Mono<String> running = accounts.locked("a", lease -> Mono.fromFuture(work));
+      Mono<String> beside =
+          accounts
+              .locked("a", lease -> Mono.just("shared"))
+              .onErrorReturn(LockNotAcquiredException.class, "excluded");
+      Mono<String> together = Mono.zip(running, beside.doOnNext(work::complete), (a, b) -> b);
 
-          assertThat(
-                  accounts.locked("a", outer -> together.concatWith(beside).collectList()).block())
-              .containsExactly("excluded", "shared");
-        });
+      assertThat(accounts.locked("a", outer -> together.concatWith(beside).collectList()).block())
+          .containsExactly("excluded", "shared");
+    });
   }
 
   @Test
   void aSubscriptionAfterTheOuterCallTakesItsOwnLease() {
-    withAccounts(
-        accounts -> {
-          ContextView context =
-              accounts.locked("a", outer -> Mono.deferContextual(Mono::just)).block();
-          assertThat(
-                  accounts
-                      .locked("a", lease -> Mono.just(lease.isHeld()))
-                      .contextWrite(context)
-                      .block())
-              .isTrue();
-        });
+    withAccounts(accounts -> {
+      ContextView context = accounts.locked("a", outer -> Mono.deferContextual(Mono::just)).block();
+      assertThat(
+              accounts
+                  .locked("a", lease -> Mono.just(lease.isHeld()))
+                  .contextWrite(context)
+                  .block())
+          .isTrue();
+    });
   }
 
   @Test
   void aNestedCallThatOutlivesTheOuterOneKeepsTheLeaseToItself() {
-    withAccounts(
-        accounts -> {
-          CompletableFuture<Lease> begun = new CompletableFuture<>();
-          CompletableFuture<String> work = new CompletableFuture<>();
-          Mono<String> background =
-              accounts.locked(
-                  "a", lease -> Mono.fromFuture(work).doOnSubscribe(any -> begun.complete(lease)));
-          ContextView context =
-              accounts
-                  .locked(
-                      "a",
-                      outer ->
-                          Mono.deferContextual(Mono::just)
-                              .doOnNext(own -> background.contextWrite(own).subscribe()))
-                  .block();
-          Lease lease = answer(begun);
+    withAccounts(accounts -> {
+      CompletableFuture<Lease> begun = new CompletableFuture<>();
+      CompletableFuture<String> work = new CompletableFuture<>();
+      Mono<String> background =
+          accounts.locked(
+              "a", lease -> Mono.fromFuture(work).doOnSubscribe(any -> begun.complete(lease)));
+      ContextView context =
+          accounts
+              .locked(
+                  "a",
+                  outer ->
+                      Mono.deferContextual(Mono::just)
+                          .doOnNext(own -> background.contextWrite(own).subscribe()))
+              .block();
+      Lease lease = answer(begun);
 
-          assertThatThrownBy(accounts.locked("a", Mono::just).contextWrite(context)::block)
-              .isInstanceOf(LockNotAcquiredException.class);
-          assertThat(lease.isHeld()).isTrue();
-          work.complete("done");
-          eventually(() -> assertThat(lease.isHeld()).isFalse());
-        });
+      assertThatThrownBy(accounts.locked("a", Mono::just).contextWrite(context)::block)
+          .isInstanceOf(LockNotAcquiredException.class);
+      assertThat(lease.isHeld()).isTrue();
+      work.complete("done");
+      eventually(() -> assertThat(lease.isHeld()).isFalse());
+    });
   }
 }

@@ -48,21 +48,19 @@ class NoAnswerTest {
 
   @Test
   void aCallThatGivesUpBeforeTheAnswerSaysSo() {
-    application.run(
-        context -> {
-          HeldAnswer answers = store.each(StoreCall.ENQUEUE).holdAnswer();
-          assertCallsFail(context.getBean(Accounts.class), "had not answered yet. Raise waitFor");
-          answers.deliver();
-        });
+    application.run(context -> {
+      HeldAnswer answers = store.each(StoreCall.ENQUEUE).holdAnswer();
+      assertCallsFail(context.getBean(Accounts.class), "had not answered yet. Raise waitFor");
+      answers.deliver();
+    });
   }
 
   @Test
   void aCallThatFindsTheLockBusyDoesNot() {
-    application.run(
-        context -> {
-          Lease held = context.getBean(CoordinationClient.class).lock("a").acquire();
-          assertCallsFail(context.getBean(Accounts.class), "within 10 ms");
-          held.close();
-        });
+    application.run(context -> {
+      Lease held = context.getBean(CoordinationClient.class).lock("a").acquire();
+      assertCallsFail(context.getBean(Accounts.class), "within 10 ms");
+      held.close();
+    });
   }
 }

@@ -73,27 +73,24 @@ class OutdatedRowsTest {
 
   @Test
   void theCallRunsIfTheRowHasNotChanged() {
-    withAccount(
-        account -> {
-          account.note = "seen";
-          account.labels.add("new");
-          shop.service.locked(
-              () -> {
-                assertThat(shop.number("SELECT count(note) FROM Account")).isZero();
-                account.balance += 10;
-              });
-        });
+    withAccount(account -> {
+      account.note = "seen";
+      account.labels.add("new");
+      shop.service.locked(() -> {
+        assertThat(shop.number("SELECT count(note) FROM Account")).isZero();
+        account.balance += 10;
+      });
+    });
     assertThat(shop.number("SELECT balance FROM Account WHERE note = 'seen'")).isEqualTo(10);
   }
 
   @Test
   void aMutableValueWithoutEqualsIsNoChange() {
     shop.meanwhile("UPDATE Account SET draft = 'Dear customer'");
-    withAccount(
-        account -> {
-          account.note = "seen";
-          shop.service.locked(() -> account.balance += 10);
-        });
+    withAccount(account -> {
+      account.note = "seen";
+      shop.service.locked(() -> account.balance += 10);
+    });
     assertThat(shop.number("SELECT balance FROM Account")).isEqualTo(10);
   }
 
@@ -101,56 +98,51 @@ class OutdatedRowsTest {
   void whatAnEarlierTransactionOfTheRequestHasWrittenIsNoChange() {
     Account account = new Account();
     account.id = 2;
-    shop.inEmptyView(
-        () -> {
-          shop.transaction.executeWithoutResult(
-              status -> {
-                account.overdraft.reason = shop.entities.getReference(Shop.Coupon.class, 101L);
-                shop.entities.persist(account);
-              });
-          shop.meanwhile("UPDATE Account SET created = 1, granted = 1");
-          account.note = "seen";
-          shop.service.locked(() -> account.balance += 10);
-        });
+    shop.inEmptyView(() -> {
+      shop.transaction.executeWithoutResult(status -> {
+        account.overdraft.reason = shop.entities.getReference(Shop.Coupon.class, 101L);
+        shop.entities.persist(account);
+      });
+      shop.meanwhile("UPDATE Account SET created = 1, granted = 1");
+      account.note = "seen";
+      shop.service.locked(() -> account.balance += 10);
+    });
     assertThat(shop.number("SELECT balance FROM Account WHERE id = 2")).isEqualTo(10);
   }
 
   /** The statement stands for a trigger. */
   @Test
   void aRowThatTheTransactionHasWrittenHasNoOtherWriter() {
-    withAccount(
-        account -> {
-          account.note = "flushed";
-          shop.entities.flush();
-          shop.entities.createNativeQuery("UPDATE Account SET note = 'FLUSHED'").executeUpdate();
-          account.balance = 1;
-          shop.service.locked(() -> account.balance += 10);
-        });
+    withAccount(account -> {
+      account.note = "flushed";
+      shop.entities.flush();
+      shop.entities.createNativeQuery("UPDATE Account SET note = 'FLUSHED'").executeUpdate();
+      account.balance = 1;
+      shop.service.locked(() -> account.balance += 10);
+    });
     assertThat(shop.number("SELECT balance FROM Account")).isEqualTo(11);
   }
 
   @Test
   void norHasARowThatTheTransactionHasLocked() {
-    withAccount(
-        account -> {
-          shop.entities.lock(account, LockModeType.PESSIMISTIC_WRITE);
-          shop.entities.createNativeQuery("UPDATE Account SET note = 'own'").executeUpdate();
-          account.balance = 1;
-          shop.service.locked(() -> account.balance += 10);
-        });
+    withAccount(account -> {
+      shop.entities.lock(account, LockModeType.PESSIMISTIC_WRITE);
+      shop.entities.createNativeQuery("UPDATE Account SET note = 'own'").executeUpdate();
+      account.balance = 1;
+      shop.service.locked(() -> account.balance += 10);
+    });
     assertThat(shop.number("SELECT balance FROM Account")).isEqualTo(11);
   }
 
   @Test
   void anEntityAsAKeyLoadsNothingAndItsProxyHidesNoIdentity() {
-    withAccount(
-        account -> {
-          assertThat(UnstableParts.find(account, "Account[id=1, note=null]")).isEmpty();
-          assertThat(Hibernate.isInitialized(account.labels)).isFalse();
+    withAccount(account -> {
+      assertThat(UnstableParts.find(account, "Account[id=1, note=null]")).isEmpty();
+      assertThat(Hibernate.isInitialized(account.labels)).isFalse();
 
-          Object proxy = shop.entities.getReference(Shop.Remark.class, 1L);
-          assertThat(UnstableParts.find(proxy, proxy.toString())).isPresent();
-        });
+      Object proxy = shop.entities.getReference(Shop.Remark.class, 1L);
+      assertThat(UnstableParts.find(proxy, proxy.toString())).isPresent();
+    });
   }
 
   static Stream<Arguments> values() {

@@ -89,48 +89,44 @@ class PropagationTest {
 
   @Test
   void aSeparateTransactionWorksInsideASnapshotThatDoesNotGetItsLease() {
-    accounts.inSnapshot(
-        () -> {
-          assertThat(accounts.separate().isHeld()).isFalse();
-          assertThatThrownBy(() -> accounts.joining(() -> {}))
-              .hasMessageContaining("above READ COMMITTED");
-        });
+    accounts.inSnapshot(() -> {
+      assertThat(accounts.separate().isHeld()).isFalse();
+      assertThatThrownBy(() -> accounts.joining(() -> {}))
+          .hasMessageContaining("above READ COMMITTED");
+    });
   }
 
   @Test
   void aSeparateTransactionSharesItsCallersLeaseButNotItsCallersRow() {
-    accounts.joining(
-        () -> {
-          assertThat(accounts.unfenced()).isSameAs(CurrentLease.get());
-          assertThatThrownBy(accounts::separate)
-              .hasMessageContaining(
-                  "a suspended transaction of this thread has locked the guard's row");
-        });
+    accounts.joining(() -> {
+      assertThat(accounts.unfenced()).isSameAs(CurrentLease.get());
+      assertThatThrownBy(accounts::separate)
+          .hasMessageContaining(
+              "a suspended transaction of this thread has locked the guard's row");
+    });
     accounts.separate();
     assertThat(client.leases()).isEmpty();
   }
 
   @Test
   void aLockThatASuspendedTransactionKeepsIsRefusedAtOnce() {
-    accounts.inNewTransaction(
-        () -> {
-          Lease kept = accounts.joining(() -> {});
-          assertThatThrownBy(() -> accounts.inNewTransaction(() -> accounts.joining(() -> {})))
-              .isInstanceOf(LockNotAcquiredException.class);
-          assertThat(warnings()).singleElement().asString().contains("kept by a suspended");
-          assertThat(accounts.joining(() -> {})).isSameAs(kept);
-        });
+    accounts.inNewTransaction(() -> {
+      Lease kept = accounts.joining(() -> {});
+      assertThatThrownBy(() -> accounts.inNewTransaction(() -> accounts.joining(() -> {})))
+          .isInstanceOf(LockNotAcquiredException.class);
+      assertThat(warnings()).singleElement().asString().contains("kept by a suspended");
+      assertThat(accounts.joining(() -> {})).isSameAs(kept);
+    });
     assertThat(client.leases()).isEmpty();
   }
 
   @Test
   void anAfterCommitListenerGetsTheLockOfItsTransaction() {
     List<CompletableFuture<Lease>> listeners = new ArrayList<>();
-    accounts.inNewTransaction(
-        () -> {
-          listeners.add(afterCommit(accounts::separate));
-          accounts.joining(() -> {});
-        });
+    accounts.inNewTransaction(() -> {
+      listeners.add(afterCommit(accounts::separate));
+      accounts.joining(() -> {});
+    });
     Lease own = accounts.joining(() -> listeners.add(afterCommit(accounts::separate)));
 
     assertThat(listeners.get(0)).isCompleted();

@@ -122,74 +122,70 @@ class ReactiveTransactionTest {
 
   @Test
   void eachSubscriptionHasItsOwnLeaseAndTransaction() {
-    application.run(
-        context -> {
-          Mono<Lease> debit = context.getBean(Accounts.class).debit(Mono::just);
+    application.run(context -> {
+      Mono<Lease> debit = context.getBean(Accounts.class).debit(Mono::just);
 
-          assertThat(Flux.range(0, 10).flatMap(i -> debit).collectList().block())
-              .hasSize(10)
-              .doesNotHaveDuplicates()
-              .noneMatch(Lease::isHeld);
-          assertThat(transactions.ends).hasSize(10).containsOnly("commit");
-        });
+      assertThat(Flux.range(0, 10).flatMap(i -> debit).collectList().block())
+          .hasSize(10)
+          .doesNotHaveDuplicates()
+          .noneMatch(Lease::isHeld);
+      assertThat(transactions.ends).hasSize(10).containsOnly("commit");
+    });
   }
 
   @Test
   void aLostLeaseRollsTheTransactionBack() {
-    application.run(
-        context -> {
-          Mono<Void> debit =
-              context
-                  .getBean(Accounts.class)
-                  .debit(lease -> Mono.fromCompletionStage(lease.releaseAsync()));
+    application.run(context -> {
+      Mono<Void> debit =
+          context
+              .getBean(Accounts.class)
+              .debit(lease -> Mono.fromCompletionStage(lease.releaseAsync()));
 
-          assertThatThrownBy(debit::block).isInstanceOf(LeaseLostException.class);
-          assertThat(transactions.ends).containsExactly("rollback");
-        });
+      assertThatThrownBy(debit::block).isInstanceOf(LeaseLostException.class);
+      assertThat(transactions.ends).containsExactly("rollback");
+    });
   }
 
   @Test
   void aLostLeaseIsReportedEvenIfTheWorkCannotBeCancelled() {
-    application.run(
-        context -> {
-          CompletableFuture<Lease> begun = new CompletableFuture<>();
-          CompletableFuture<String> work = new CompletableFuture<>();
-          Mono<String> result = Mono.fromCompletionStage(work.minimalCompletionStage());
-          CompletableFuture<String> debit =
-              context
-                  .getBean(Accounts.class)
-                  .debit(lease -> result.doOnSubscribe(any -> begun.complete(lease)))
-                  .toFuture();
+    application.run(context -> {
+      CompletableFuture<Lease> begun = new CompletableFuture<>();
+      CompletableFuture<String> work = new CompletableFuture<>();
+      Mono<String> result = Mono.fromCompletionStage(work.minimalCompletionStage());
+      CompletableFuture<String> debit =
+          context
+              .getBean(Accounts.class)
+              .debit(lease -> result.doOnSubscribe(any -> begun.complete(lease)))
+              .toFuture();
 
-          answer(begun).close();
-          work.complete("done");
+      answer(begun).close();
+      work.complete("done");
 
-          eventually(() -> assertThat(debit).isDone());
-          assertThatThrownBy(debit::join).hasCauseInstanceOf(LeaseLostException.class);
-          assertThat(transactions.ends).containsExactly("rollback");
-        });
+      eventually(() -> assertThat(debit).isDone());
+      assertThatThrownBy(debit::join).hasCauseInstanceOf(LeaseLostException.class);
+      assertThat(transactions.ends).containsExactly("rollback");
+    });
   }
 
   @Test
   void cancellingReleasesNoLockWhoseWorkHasBegun() {
-    application.run(
-        context -> {
-          CompletableFuture<Lease> begun = new CompletableFuture<>();
-          CompletableFuture<String> work = new CompletableFuture<>();
-          Disposable caller =
-              context
-                  .getBean(Accounts.class)
-                  .debit(lease -> Mono.fromFuture(work).doOnSubscribe(any -> begun.complete(lease)))
-                  .subscribe();
-          Lease lease = answer(begun);
+    application.run(context -> {
+      CompletableFuture<Lease> begun = new CompletableFuture<>();
+      CompletableFuture<String> work = new CompletableFuture<>();
+      Disposable caller =
+          context
+              .getBean(Accounts.class)
+              .debit(lease -> Mono.fromFuture(work).doOnSubscribe(any -> begun.complete(lease)))
+              .subscribe();
+      Lease lease = answer(begun);
 
-          caller.dispose();
-          assertThat(lease.isHeld()).isTrue();
+      caller.dispose();
+      assertThat(lease.isHeld()).isTrue();
 
-          work.complete("done");
-          eventually(() -> assertThat(lease.isHeld()).isFalse());
-          assertThat(transactions.ends).containsExactly("commit");
-        });
+      work.complete("done");
+      eventually(() -> assertThat(lease.isHeld()).isFalse());
+      assertThat(transactions.ends).containsExactly("commit");
+    });
   }
 
   private interface Scenario {
@@ -198,149 +194,135 @@ class ReactiveTransactionTest {
 
   /** Runs a scenario, after which no lease may be left. */
   private void with(Scenario scenario) {
-    application.run(
-        context -> {
-          CoordinationClient client = context.getBean(CoordinationClient.class);
-          scenario.run(context.getBean(Accounts.class), client);
-          eventually(() -> assertThat(client.leases()).isEmpty());
-        });
+    application.run(context -> {
+      CoordinationClient client = context.getBean(CoordinationClient.class);
+      scenario.run(context.getBean(Accounts.class), client);
+      eventually(() -> assertThat(client.leases()).isEmpty());
+    });
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"commit", "rollback", "cancel"})
   void theCallersTransactionKeepsTheLockUntilItEnds(String end) {
-    with(
-        (accounts, client) -> {
-          CompletableFuture<Lease> returned = new CompletableFuture<>();
-          CompletableFuture<String> rest = new CompletableFuture<>();
-          Mono<Lease> call = accounts.exclusive(Mono::just).doOnNext(returned::complete);
-          CompletableFuture<String> caller =
-              accounts.inTransaction(call.then(Mono.fromFuture(rest))).toFuture();
-          assertThat(answer(returned).isHeld()).isTrue();
+    with((accounts, client) -> {
+      CompletableFuture<Lease> returned = new CompletableFuture<>();
+      CompletableFuture<String> rest = new CompletableFuture<>();
+      Mono<Lease> call = accounts.exclusive(Mono::just).doOnNext(returned::complete);
+      CompletableFuture<String> caller =
+          accounts.inTransaction(call.then(Mono.fromFuture(rest))).toFuture();
+      assertThat(answer(returned).isHeld()).isTrue();
 
-          switch (end) {
-            case "commit" -> rest.complete("done");
-            case "rollback" -> rest.completeExceptionally(new IllegalStateException());
-            default -> caller.cancel(false);
-          }
-          eventually(() -> assertThat(answer(returned).isHeld()).isFalse());
-          assertThat(transactions.ends).containsExactly(end.equals("commit") ? end : "rollback");
-        });
+      switch (end) {
+        case "commit" -> rest.complete("done");
+        case "rollback" -> rest.completeExceptionally(new IllegalStateException());
+        default -> caller.cancel(false);
+      }
+      eventually(() -> assertThat(answer(returned).isHeld()).isFalse());
+      assertThat(transactions.ends).containsExactly(end.equals("commit") ? end : "rollback");
+    });
   }
 
   @Test
   void aLeaseThatIsLostAfterTheCallStopsTheCallersCommit() {
-    with(
-        (accounts, client) -> {
-          Mono<Void> losing =
-              accounts
-                  .exclusive(Mono::just)
-                  .flatMap(lease -> Mono.fromCompletionStage(lease.releaseAsync()));
+    with((accounts, client) -> {
+      Mono<Void> losing =
+          accounts
+              .exclusive(Mono::just)
+              .flatMap(lease -> Mono.fromCompletionStage(lease.releaseAsync()));
 
-          assertThatThrownBy(accounts.inTransaction(losing)::block)
-              .isInstanceOf(LeaseLostException.class);
-          assertThat(transactions.ends).containsExactly("rollback");
-        });
+      assertThatThrownBy(accounts.inTransaction(losing)::block)
+          .isInstanceOf(LeaseLostException.class);
+      assertThat(transactions.ends).containsExactly("rollback");
+    });
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void callsInOneTransactionTakeTurnsUnderOneLease(boolean isPermit) {
-    with(
-        (accounts, client) -> {
-          AtomicInteger running = new AtomicInteger();
-          Function<Lease, Mono<Lease>> work =
-              lease -> {
-                assertThat(running.incrementAndGet()).isOne();
-                return Mono.just(lease)
-                    .delayElement(Duration.ofMillis(20))
-                    .doOnNext(any -> running.decrementAndGet());
-              };
-          Mono<Lease> call = isPermit ? accounts.withPermit(work) : accounts.exclusive(work);
-          Flux<Lease> calls =
-              Flux.range(0, 10).flatMap(i -> call.subscribeOn(Schedulers.parallel()));
+    with((accounts, client) -> {
+      AtomicInteger running = new AtomicInteger();
+      Function<Lease, Mono<Lease>> work =
+          lease -> {
+            assertThat(running.incrementAndGet()).isOne();
+            return Mono.just(lease)
+                .delayElement(Duration.ofMillis(20))
+                .doOnNext(any -> running.decrementAndGet());
+          };
+      Mono<Lease> call = isPermit ? accounts.withPermit(work) : accounts.exclusive(work);
+      Flux<Lease> calls = Flux.range(0, 10).flatMap(i -> call.subscribeOn(Schedulers.parallel()));
 
-          List<Lease> leases = accounts.inTransaction(calls.collectList()).block();
+      List<Lease> leases = accounts.inTransaction(calls.collectList()).block();
 
-          assertThat(leases).hasSize(10).containsOnly(leases.get(0)).noneMatch(Lease::isHeld);
-        });
+      assertThat(leases).hasSize(10).containsOnly(leases.get(0)).noneMatch(Lease::isHeld);
+    });
   }
 
   @Test
   void readersInOneTransactionRunTogether() {
-    with(
-        (accounts, client) -> {
-          CompletableFuture<String> second = new CompletableFuture<>();
-          Mono<String> both =
-              Mono.zip(
-                  accounts.reading(Mono.fromFuture(second)),
-                  accounts.reading(Mono.just("b").doOnNext(second::complete)),
-                  String::concat);
+    with((accounts, client) -> {
+      CompletableFuture<String> second = new CompletableFuture<>();
+      Mono<String> both =
+          Mono.zip(
+              accounts.reading(Mono.fromFuture(second)),
+              accounts.reading(Mono.just("b").doOnNext(second::complete)),
+              String::concat);
 
-          assertThat(answer(accounts.inTransaction(both).toFuture())).isEqualTo("bb");
-        });
+      assertThat(answer(accounts.inTransaction(both).toFuture())).isEqualTo("bb");
+    });
   }
 
   @Test
   void aCallThatWaitsBehindAnotherOneOfItsTransactionKeepsItsOwnTimeLimit() {
-    with(
-        (accounts, client) -> {
-          Lease other = client.lock("account").acquire();
-          Mono<String> impatient =
-              accounts
-                  .impatient()
-                  .onErrorResume(
-                      LockNotAcquiredException.class,
-                      e -> Mono.fromCompletionStage(other.releaseAsync()).thenReturn("gave up"));
-          Mono<String> both = Mono.zip(accounts.exclusive(Mono::just), impatient, (a, b) -> b);
+    with((accounts, client) -> {
+      Lease other = client.lock("account").acquire();
+      Mono<String> impatient =
+          accounts
+              .impatient()
+              .onErrorResume(
+                  LockNotAcquiredException.class,
+                  e -> Mono.fromCompletionStage(other.releaseAsync()).thenReturn("gave up"));
+      Mono<String> both = Mono.zip(accounts.exclusive(Mono::just), impatient, (a, b) -> b);
 
-          assertThat(answer(accounts.inTransaction(both).toFuture())).isEqualTo("gave up");
-        });
+      assertThat(answer(accounts.inTransaction(both).toFuture())).isEqualTo("gave up");
+    });
   }
 
   @Test
   void aCallGetsTheLockAfterAnEarlierOneOfItsTransactionHasGivenUp() {
-    with(
-        (accounts, client) -> {
-          Lease other = client.lock("account").acquire();
-          Mono<String> impatient =
-              accounts.impatient().doOnError(e -> other.releaseAsync()).onErrorReturn("gave up");
-          Mono<String> both = Mono.zip(impatient, accounts.exclusive(Mono::just), (a, b) -> a);
+    with((accounts, client) -> {
+      Lease other = client.lock("account").acquire();
+      Mono<String> impatient =
+          accounts.impatient().doOnError(e -> other.releaseAsync()).onErrorReturn("gave up");
+      Mono<String> both = Mono.zip(impatient, accounts.exclusive(Mono::just), (a, b) -> a);
 
-          assertThat(answer(accounts.inTransaction(both).toFuture())).isEqualTo("gave up");
-        });
+      assertThat(answer(accounts.inTransaction(both).toFuture())).isEqualTo("gave up");
+    });
   }
 
   @Test
   void aSeparateTransactionReleasesItsLockAndIgnoresItsCallersSnapshot() {
-    with(
-        (accounts, client) -> {
-          assertThat(accounts.inSnapshot(accounts.separate().map(Lease::isHeld)).block()).isFalse();
+    with((accounts, client) -> {
+      assertThat(accounts.inSnapshot(accounts.separate().map(Lease::isHeld)).block()).isFalse();
 
-          Mono<Lease> inSnapshot = accounts.inSnapshot(accounts.exclusive(Mono::just));
-          assertThatThrownBy(inSnapshot::block)
-              .hasMessageContainingAll(".exclusive(", "above READ COMMITTED");
-          assertThat(accounts.exclusive(outer -> inSnapshot).block()).isNotNull();
-        });
+      Mono<Lease> inSnapshot = accounts.inSnapshot(accounts.exclusive(Mono::just));
+      assertThatThrownBy(inSnapshot::block)
+          .hasMessageContainingAll(".exclusive(", "above READ COMMITTED");
+      assertThat(accounts.exclusive(outer -> inSnapshot).block()).isNotNull();
+    });
   }
 
   @Test
   void aCallThatGetsItsLockAfterTheTransactionHasEndedReleasesIt() {
-    with(
-        (accounts, client) -> {
-          CompletableFuture<Lease> late = new CompletableFuture<>();
-          try (Lease other = client.lock("account").acquire()) {
-            Mono<Disposable> detached =
-                Mono.deferContextual(
-                    own ->
-                        Mono.just(
-                            accounts
-                                .exclusive(Mono::just)
-                                .contextWrite(own)
-                                .subscribe(late::complete)));
-            accounts.inTransaction(detached).block();
-          }
-          assertThat(answer(late).isHeld()).isFalse();
-        });
+    with((accounts, client) -> {
+      CompletableFuture<Lease> late = new CompletableFuture<>();
+      try (Lease other = client.lock("account").acquire()) {
+        Mono<Disposable> detached =
+            Mono.deferContextual(own ->
+                Mono.just(
+                    accounts.exclusive(Mono::just).contextWrite(own).subscribe(late::complete)));
+        accounts.inTransaction(detached).block();
+      }
+      assertThat(answer(late).isHeld()).isFalse();
+    });
   }
 }

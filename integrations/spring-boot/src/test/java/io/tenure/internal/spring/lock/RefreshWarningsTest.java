@@ -40,29 +40,26 @@ class RefreshWarningsTest {
   private static int linesAfterFilteredFetch(Shop shop) {
     shop.reset();
     shop.meanwhile("INSERT INTO Line (id, version, purchase_id) VALUES (2, 0, 1)");
-    return shop.transaction.execute(
-        status -> {
-          Purchase purchase =
-              shop.entities
-                  .createQuery(
-                      "select p from Purchase p join fetch p.lines l where l.id = 1",
-                      Purchase.class)
-                  .getSingleResult();
-          shop.service.stock(() -> {});
-          return purchase.lines.size();
-        });
+    return shop.transaction.execute(status -> {
+      Purchase purchase =
+          shop.entities
+              .createQuery(
+                  "select p from Purchase p join fetch p.lines l where l.id = 1", Purchase.class)
+              .getSingleResult();
+      shop.service.stock(() -> {});
+      return purchase.lines.size();
+    });
   }
 
   /** Changes a read-only entity in memory, calls an unrelated locked method, and reads it. */
   private static String cityOfReadOnlyPurchase(Shop shop, String city) {
-    return shop.transaction.execute(
-        status -> {
-          Purchase purchase = shop.entities.find(Purchase.class, 1L);
-          shop.entities.unwrap(Session.class).setReadOnly(purchase, true);
-          purchase.address.city = city;
-          shop.service.stock(() -> {});
-          return purchase.address.city;
-        });
+    return shop.transaction.execute(status -> {
+      Purchase purchase = shop.entities.find(Purchase.class, 1L);
+      shop.entities.unwrap(Session.class).setReadOnly(purchase, true);
+      purchase.address.city = city;
+      shop.service.stock(() -> {});
+      return purchase.address.city;
+    });
   }
 
   @Test
@@ -162,14 +159,13 @@ class RefreshWarningsTest {
       shop.service.locked(() -> shop.entities.find(Purchase.class, 1L).total++);
       shop.withPurchase(purchase -> shop.service.withoutRefresh(() -> purchase.total++));
       cityOfReadOnlyPurchase(shop, "Bern");
-      shop.withPurchase(
-          purchase -> {
-            Shop.Remark unversioned = purchase.remarks.iterator().next();
-            assertThat(purchase.tags).hasSize(1);
-            shop.meanwhile("DELETE FROM Purchase_tags");
-            shop.meanwhile("UPDATE Purchase SET total = 5, version = version + 1");
-            shop.service.locked(() -> unversioned.stars = purchase.total);
-          });
+      shop.withPurchase(purchase -> {
+        Shop.Remark unversioned = purchase.remarks.iterator().next();
+        assertThat(purchase.tags).hasSize(1);
+        shop.meanwhile("DELETE FROM Purchase_tags");
+        shop.meanwhile("UPDATE Purchase SET total = 5, version = version + 1");
+        shop.service.locked(() -> unversioned.stars = purchase.total);
+      });
       assertThat(warnings(shop)).isEmpty();
     }
   }
@@ -179,12 +175,11 @@ class RefreshWarningsTest {
     try (Shop shop = shop("tenure.refresh-entities=true")) {
       assertThat(linesAfterFilteredFetch(shop)).isEqualTo(2);
       assertThat(cityOfReadOnlyPurchase(shop, "hidden")).isEqualTo("Bern");
-      shop.withPurchase(
-          purchase -> {
-            shop.meanwhile("UPDATE Purchase SET total = 5, version = version + 1");
-            shop.service.withoutRefresh(() -> assertThat(purchase.total).isZero());
-            shop.service.locked(() -> purchase.total++);
-          });
+      shop.withPurchase(purchase -> {
+        shop.meanwhile("UPDATE Purchase SET total = 5, version = version + 1");
+        shop.service.withoutRefresh(() -> assertThat(purchase.total).isZero());
+        shop.service.locked(() -> purchase.total++);
+      });
       assertThat(shop.number("SELECT total FROM Purchase")).isEqualTo(6);
       assertThat(warnings(shop)).isEmpty();
     }
@@ -199,24 +194,21 @@ class RefreshWarningsTest {
 
       assertThat(linesAfterFilteredFetch(shop)).isOne();
       assertThat(cityOfReadOnlyPurchase(shop, "hidden")).isEqualTo("hidden");
-      shop.transaction.executeWithoutResult(
-          status -> {
-            shop.entities.find(Shop.Remark.class, 1L);
-            shop.service.stock(() -> {});
-          });
+      shop.transaction.executeWithoutResult(status -> {
+        shop.entities.find(Shop.Remark.class, 1L);
+        shop.service.stock(() -> {});
+      });
       assertThat(warnings(shop))
           .singleElement()
           .asString()
           .contains("stock", "may be stale", "with @Version fails")
           .doesNotContain("open-in-view");
 
-      assertThatThrownBy(
-              () ->
-                  shop.withPurchase(
-                      purchase -> {
-                        shop.meanwhile("UPDATE Purchase SET total = 50, version = version + 1");
-                        shop.service.locked(() -> purchase.total = 10);
-                      }))
+      assertThatThrownBy(() ->
+              shop.withPurchase(purchase -> {
+                shop.meanwhile("UPDATE Purchase SET total = 50, version = version + 1");
+                shop.service.locked(() -> purchase.total = 10);
+              }))
           .isInstanceOf(OptimisticLockingFailureException.class);
       assertThat(warnings(shop)).hasSize(2);
     }

@@ -228,18 +228,16 @@ class SiblingsTest {
     var transaction = new TransactionTemplate(context.getBean(PlatformTransactionManager.class));
     CompletableFuture<Thread> threadOfSecond = new CompletableFuture<>();
     Thread caller =
-        new Thread(
-            () ->
-                threadOfSecond.complete(
-                    call.endsWith("transaction")
-                        ? transaction.execute(status -> twoCalls.get())
-                        : accounts.blocking(twoCalls)));
+        new Thread(() ->
+            threadOfSecond.complete(
+                call.endsWith("transaction")
+                    ? transaction.execute(status -> twoCalls.get())
+                    : accounts.blocking(twoCalls)));
     caller.start();
 
-    eventually(
-        () ->
-            assertThat(caller.getStackTrace())
-                .anyMatch(frame -> frame.getMethodName().equals("awaitTurn")));
+    eventually(() ->
+        assertThat(caller.getStackTrace())
+            .anyMatch(frame -> frame.getMethodName().equals("awaitTurn")));
     assertThat(threadOfSecond).isNotDone();
     begun.get(0).complete("done");
 
@@ -248,27 +246,25 @@ class SiblingsTest {
 
   @Test
   void aSiblingThatDoesNotEndMakesAnotherTimeOutButNoBlockingCall() {
-    accounts.blocking(
-        () -> {
-          accounts.future(this::begin);
-          assertThatThrownBy(accounts::impatient)
-              .isInstanceOf(LockNotAcquiredException.class)
-              .hasMessageContaining("another nested call");
-          return accounts.blocking(() -> begun.get(0).complete("done"));
-        });
+    accounts.blocking(() -> {
+      accounts.future(this::begin);
+      assertThatThrownBy(accounts::impatient)
+          .isInstanceOf(LockNotAcquiredException.class)
+          .hasMessageContaining("another nested call");
+      return accounts.blocking(() -> begun.get(0).complete("done"));
+    });
   }
 
   @Test
   void aWaitingSiblingKeepsTheLeaseAfterTheOuterCallAndACancelledOneDoesNot() {
     Mono<Lease> outer =
-        Mono.deferContextual(
-            view -> {
-              Mono<String> sibling = accounts.mono("a", work).contextWrite(view);
-              sibling.subscribe();
-              sibling.subscribe().dispose();
-              sibling.subscribe();
-              return Mono.just(view.get(Lease.class));
-            });
+        Mono.deferContextual(view -> {
+          Mono<String> sibling = accounts.mono("a", work).contextWrite(view);
+          sibling.subscribe();
+          sibling.subscribe().dispose();
+          sibling.subscribe();
+          return Mono.just(view.get(Lease.class));
+        });
     Lease lease = accounts.mono("a", outer).block();
 
     begun.get(0).complete("done");
@@ -297,21 +293,19 @@ class SiblingsTest {
     int calls = 24;
     CountDownLatch allRun = new CountDownLatch(calls);
     Mono<Boolean> blocks =
-        Mono.fromCallable(
-            () -> {
-              allRun.countDown();
-              return allRun.await(1, TimeUnit.MINUTES);
-            });
+        Mono.fromCallable(() -> {
+          allRun.countDown();
+          return allRun.await(1, TimeUnit.MINUTES);
+        });
 
     Flux<Boolean> results =
         Flux.range(0, calls)
-            .flatMap(
-                i ->
-                    accounts.mono(
-                        "outer" + i,
-                        when.endsWith("release")
-                            ? accounts.mono("inner" + i, Mono.empty()).then(blocks)
-                            : blocks));
+            .flatMap(i ->
+                accounts.mono(
+                    "outer" + i,
+                    when.endsWith("release")
+                        ? accounts.mono("inner" + i, Mono.empty()).then(blocks)
+                        : blocks));
 
     assertThat(results.all(Boolean::booleanValue).block()).isTrue();
   }

@@ -107,12 +107,11 @@ class WithLockTest {
   private void with(Scenario scenario) {
     application
         .withBean(Accounts.class)
-        .run(
-            context ->
-                scenario.run(
-                    context.getBean(Accounts.class),
-                    context.getBean(CoordinationClient.class),
-                    context));
+        .run(context ->
+            scenario.run(
+                context.getBean(Accounts.class),
+                context.getBean(CoordinationClient.class),
+                context));
   }
 
   private static TransactionTemplate transaction(ConfigurableApplicationContext context) {
@@ -131,162 +130,148 @@ class WithLockTest {
 
   @Test
   void theMethodRunsUnderItsLeaseAndAnArgumentIsOnlyText() {
-    with(
-        (accounts, client, context) -> {
-          Lease lease =
-              accounts.locked(
-                  "#{1+1}${user.name}", () -> CurrentLease.get().ensureHeld(Duration.ZERO));
-          assertThat(lease.name()).isEqualTo("accounts/#{1+1}${user.name}");
-          assertThat(client.leases()).isEmpty();
-          assertThatThrownBy(CurrentLease::get).isInstanceOf(IllegalStateException.class);
-          assertThatThrownBy(() -> accounts.impatient(null)).hasMessageContaining("#id is null");
-        });
+    with((accounts, client, context) -> {
+      Lease lease =
+          accounts.locked("#{1+1}${user.name}", () -> CurrentLease.get().ensureHeld(Duration.ZERO));
+      assertThat(lease.name()).isEqualTo("accounts/#{1+1}${user.name}");
+      assertThat(client.leases()).isEmpty();
+      assertThatThrownBy(CurrentLease::get).isInstanceOf(IllegalStateException.class);
+      assertThatThrownBy(() -> accounts.impatient(null)).hasMessageContaining("#id is null");
+    });
   }
 
   @Test
   void aCallThatDoesNotGetTheLockThrows() {
-    with(
-        (accounts, client, context) -> {
-          Lease other = client.lock("accounts/7").acquire();
-          assertThatThrownBy(() -> accounts.impatient("7"))
-              .isInstanceOf(LockNotAcquiredException.class)
-              .hasMessageContaining("accounts/7");
-          other.close();
-        });
+    with((accounts, client, context) -> {
+      Lease other = client.lock("accounts/7").acquire();
+      assertThatThrownBy(() -> accounts.impatient("7"))
+          .isInstanceOf(LockNotAcquiredException.class)
+          .hasMessageContaining("accounts/7");
+      other.close();
+    });
   }
 
   @Test
   void theLockOutlastsTheCommitOfTheMethodAndOfItsCaller() {
-    with(
-        (accounts, client, context) -> {
-          List<Integer> heldAtCommit = new ArrayList<>();
-          Runnable observe = () -> afterCommit(() -> heldAtCommit.add(client.leases().size()));
-          accounts.transactional("7", observe);
-          transaction(context)
-              .executeWithoutResult(
-                  status -> {
-                    Lease first = accounts.locked("7", CurrentLease::get);
-                    assertThat(accounts.<Lease>locked("7", CurrentLease::get)).isSameAs(first);
-                    observe.run();
-                  });
-          assertThat(heldAtCommit).containsExactly(1, 1);
-          assertThat(client.leases()).isEmpty();
-        });
+    with((accounts, client, context) -> {
+      List<Integer> heldAtCommit = new ArrayList<>();
+      Runnable observe = () -> afterCommit(() -> heldAtCommit.add(client.leases().size()));
+      accounts.transactional("7", observe);
+      transaction(context)
+          .executeWithoutResult(status -> {
+            Lease first = accounts.locked("7", CurrentLease::get);
+            assertThat(accounts.<Lease>locked("7", CurrentLease::get)).isSameAs(first);
+            observe.run();
+          });
+      assertThat(heldAtCommit).containsExactly(1, 1);
+      assertThat(client.leases()).isEmpty();
+    });
   }
 
   @Test
   void aNewLockIsRefusedInsideAnOlderSnapshot() {
-    with(
-        (accounts, client, context) -> {
-          TransactionTemplate snapshot = transaction(context);
-          snapshot.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
-          assertThatThrownBy(() -> snapshot.executeWithoutResult(status -> accounts.impatient("7")))
-              .hasMessageContaining("above READ COMMITTED");
+    with((accounts, client, context) -> {
+      TransactionTemplate snapshot = transaction(context);
+      snapshot.setIsolationLevel(TransactionDefinition.ISOLATION_REPEATABLE_READ);
+      assertThatThrownBy(() -> snapshot.executeWithoutResult(status -> accounts.impatient("7")))
+          .hasMessageContaining("above READ COMMITTED");
 
-          accounts.locked(
-              "7", () -> snapshot.execute(status -> accounts.locked("7", CurrentLease::get)));
-          assertThat(client.leases()).isEmpty();
-        });
+      accounts.locked(
+          "7", () -> snapshot.execute(status -> accounts.locked("7", CurrentLease::get)));
+      assertThat(client.leases()).isEmpty();
+    });
   }
 
   @Test
   void aLeaseThatEndsStopsTheCommit() {
-    with(
-        (accounts, client, context) -> {
-          AtomicBoolean committed = new AtomicBoolean();
-          assertThatThrownBy(
-                  () ->
-                      accounts.transactional(
-                          "7",
-                          () -> {
-                            afterCommit(() -> committed.set(true));
-                            CurrentLease.get().close();
-                          }))
-              .isInstanceOf(LeaseLostException.class);
-          assertThatThrownBy(
-                  () ->
-                      transaction(context)
-                          .executeWithoutResult(
-                              status -> {
-                                afterCommit(() -> committed.set(true));
-                                accounts.<Lease>locked("7", CurrentLease::get).close();
-                              }))
-              .isInstanceOf(LeaseLostException.class);
-          assertThat(committed).isFalse();
-        });
+    with((accounts, client, context) -> {
+      AtomicBoolean committed = new AtomicBoolean();
+      assertThatThrownBy(() ->
+              accounts.transactional(
+                  "7",
+                  () -> {
+                    afterCommit(() -> committed.set(true));
+                    CurrentLease.get().close();
+                  }))
+          .isInstanceOf(LeaseLostException.class);
+      assertThatThrownBy(() ->
+              transaction(context)
+                  .executeWithoutResult(status -> {
+                    afterCommit(() -> committed.set(true));
+                    accounts.<Lease>locked("7", CurrentLease::get).close();
+                  }))
+          .isInstanceOf(LeaseLostException.class);
+      assertThat(committed).isFalse();
+    });
   }
 
   @Test
   void aNestedCallSharesTheLeaseButCannotUpgradeIt() {
-    with(
-        (accounts, client, context) -> {
-          boolean same =
-              accounts.locked(
-                  "7", () -> accounts.reading("7", CurrentLease::get) == CurrentLease.get());
-          assertThat(same).isTrue();
-          assertThatThrownBy(() -> accounts.reading("7", () -> accounts.locked("7", () -> 1)))
-              .hasMessageContaining("cannot be upgraded");
-          assertThat(client.leases()).isEmpty();
-        });
+    with((accounts, client, context) -> {
+      boolean same =
+          accounts.locked(
+              "7", () -> accounts.reading("7", CurrentLease::get) == CurrentLease.get());
+      assertThat(same).isTrue();
+      assertThatThrownBy(() -> accounts.reading("7", () -> accounts.locked("7", () -> 1)))
+          .hasMessageContaining("cannot be upgraded");
+      assertThat(client.leases()).isEmpty();
+    });
   }
 
   @Test
   void aFutureKeepsItsPermitUntilItsWorkCompletes() {
-    with(
-        (accounts, client, context) -> {
-          CompletableFuture<String> work = new CompletableFuture<>();
-          CompletableFuture<String> first = accounts.download(work);
-          accounts.download(work).cancel(true);
-          assertThatThrownBy(() -> accounts.download(work))
-              .isInstanceOf(LockNotAcquiredException.class);
+    with((accounts, client, context) -> {
+      CompletableFuture<String> work = new CompletableFuture<>();
+      CompletableFuture<String> first = accounts.download(work);
+      accounts.download(work).cancel(true);
+      assertThatThrownBy(() -> accounts.download(work))
+          .isInstanceOf(LockNotAcquiredException.class);
 
-          work.complete("done");
-          assertThat(answer(first)).isEqualTo("done");
-          eventually(() -> assertThat(client.leases()).isEmpty());
-        });
+      work.complete("done");
+      assertThat(answer(first)).isEqualTo("done");
+      eventually(() -> assertThat(client.leases()).isEmpty());
+    });
   }
 
   @Test
   void aMonoAcquiresAtEachSubscriptionWithoutBlocking() {
-    with(
-        (accounts, client, context) -> {
-          Mono<String> held =
-              accounts.reactive(
-                  "7",
-                  Mono.deferContextual(
-                      view -> Mono.just(view.get("key") + " " + client.leases().size())));
-          assertThat(client.leases()).isEmpty();
-          Lease other = client.lock("accounts/7").acquire();
-          held.subscribe().dispose();
-          CompletableFuture<String> result =
-              held.contextWrite(view -> view.put("key", "value")).toFuture();
-          eventually(() -> assertThat(client.health().waiting()).isOne());
+    with((accounts, client, context) -> {
+      Mono<String> held =
+          accounts.reactive(
+              "7",
+              Mono.deferContextual(
+                  view -> Mono.just(view.get("key") + " " + client.leases().size())));
+      assertThat(client.leases()).isEmpty();
+      Lease other = client.lock("accounts/7").acquire();
+      held.subscribe().dispose();
+      CompletableFuture<String> result =
+          held.contextWrite(view -> view.put("key", "value")).toFuture();
+      eventually(() -> assertThat(client.health().waiting()).isOne());
 
-          other.close();
-          assertThat(answer(result)).isEqualTo("value 1");
-          assertThat(client.leases()).isEmpty();
-        });
+      other.close();
+      assertThat(answer(result)).isEqualTo("value 1");
+      assertThat(client.leases()).isEmpty();
+    });
   }
 
   @Test
   void aFencedMethodAdmitsEachOfItsNames() {
-    with(
-        (accounts, client, context) -> {
-          Lease lease = accounts.fenced(List.of("b", "a", "b"));
-          JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
-          assertThat(
-                  jdbc.queryForList(
-                      "SELECT resource FROM tenure_fence WHERE token = ?",
-                      String.class,
-                      lease.token().value()))
-              .containsExactlyInAnyOrder("a", "b");
+    with((accounts, client, context) -> {
+      Lease lease = accounts.fenced(List.of("b", "a", "b"));
+      JdbcTemplate jdbc = new JdbcTemplate(context.getBean(DataSource.class));
+      assertThat(
+              jdbc.queryForList(
+                  "SELECT resource FROM tenure_fence WHERE token = ?",
+                  String.class,
+                  lease.token().value()))
+          .containsExactlyInAnyOrder("a", "b");
 
-          jdbc.update(
-              "UPDATE tenure_fence SET token = token + 1000, exclusive_token = token + 1000 WHERE resource = 'b'");
-          assertThatThrownBy(() -> accounts.fenced(List.of("a", "b")))
-              .isInstanceOf(StaleTokenException.class);
-          assertThat(client.leases()).isEmpty();
-        });
+      jdbc.update(
+          "UPDATE tenure_fence SET token = token + 1000, exclusive_token = token + 1000 WHERE resource = 'b'");
+      assertThatThrownBy(() -> accounts.fenced(List.of("a", "b")))
+          .isInstanceOf(StaleTokenException.class);
+      assertThat(client.leases()).isEmpty();
+    });
   }
 
   static class Misspelled {
@@ -335,26 +320,24 @@ class WithLockTest {
   void aMistakeIsReportedAtStartup(String bean, String message) throws ClassNotFoundException {
     application
         .withBean(Class.forName(getClass().getName() + "$" + bean))
-        .run(
-            context ->
-                assertThat(context).getFailure().hasMessageContainingAll(bean + ".run(", message));
+        .run(context ->
+            assertThat(context).getFailure().hasMessageContainingAll(bean + ".run(", message));
   }
 
   @Test
   void aGenericMethodKeepsItsLockUntilTheStageThatItReturnsCompletes() {
-    with(
-        (accounts, client, context) -> {
-          CompletableFuture<String> work = new CompletableFuture<>();
-          CompletableFuture<String> result = accounts.locked("7", () -> work);
-          assertThat(result).isSameAs(work);
-          assertThatThrownBy(() -> accounts.impatient("7"))
-              .isInstanceOf(LockNotAcquiredException.class);
+    with((accounts, client, context) -> {
+      CompletableFuture<String> work = new CompletableFuture<>();
+      CompletableFuture<String> result = accounts.locked("7", () -> work);
+      assertThat(result).isSameAs(work);
+      assertThatThrownBy(() -> accounts.impatient("7"))
+          .isInstanceOf(LockNotAcquiredException.class);
 
-          work.completeExceptionally(new IllegalStateException("the work has failed"));
-          eventually(() -> assertThat(client.leases()).isEmpty());
+      work.completeExceptionally(new IllegalStateException("the work has failed"));
+      eventually(() -> assertThat(client.leases()).isEmpty());
 
-          assertThat(accounts.<CompletableFuture<String>>locked("7", () -> work)).isDone();
-          assertThat(client.leases()).isEmpty();
-        });
+      assertThat(accounts.<CompletableFuture<String>>locked("7", () -> work)).isDone();
+      assertThat(client.leases()).isEmpty();
+    });
   }
 }

@@ -125,24 +125,21 @@ class BundleFilesTest {
     try (StoreServer server = setup.processes().unsafeNoFsync().start()) {
       application
           .withPropertyValues("tenure.store=" + address.formatted(server.address()))
-          .run(
-              context -> {
-                CoordinationClient client = context.getBean(CoordinationClient.class);
-                assertThat(failure(client.cells().getAsync("k")))
-                    .isInstanceOf(CoordinationException.class);
+          .run(context -> {
+            CoordinationClient client = context.getBean(CoordinationClient.class);
+            assertThat(failure(client.cells().getAsync("k")))
+                .isInstanceOf(CoordinationException.class);
 
-                install("authority", "client");
-                eventually(
-                    () ->
-                        assertThatCode(() -> answer(client.lock("x").acquireAsync()).close())
-                            .doesNotThrowAnyException());
+            install("authority", "client");
+            eventually(() ->
+                assertThatCode(() -> answer(client.lock("x").acquireAsync()).close())
+                    .doesNotThrowAnyException());
 
-                Files.writeString(directory.resolve("ca"), "damaged");
-                eventually(
-                    () ->
-                        assertThat(client.health().problems())
-                            .anySatisfy(it -> assertThat(it).contains("SSL bundle", "last good")));
-              });
+            Files.writeString(directory.resolve("ca"), "damaged");
+            eventually(() ->
+                assertThat(client.health().problems())
+                    .anySatisfy(it -> assertThat(it).contains("SSL bundle", "last good")));
+          });
     }
   }
 }

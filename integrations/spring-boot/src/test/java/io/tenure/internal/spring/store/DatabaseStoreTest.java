@@ -81,11 +81,10 @@ class DatabaseStoreTest {
       application(server.url())
           .withUserConfiguration(Migrations.class)
           .withBean(Job.class)
-          .run(
-              context -> {
-                assertThat(context.getBeanFactory().containsSingleton("migrations")).isTrue();
-                context.getBean(Job.class).ran.await();
-              });
+          .run(context -> {
+            assertThat(context.getBeanFactory().containsSingleton("migrations")).isTrue();
+            context.getBean(Job.class).ran.await();
+          });
 
       // The client was closed before the pool.
       assertThat(
@@ -102,11 +101,10 @@ class DatabaseStoreTest {
       server.stop();
       application(server.url())
           .withBean(Job.class)
-          .run(
-              context -> {
-                server.start();
-                context.getBean(Job.class).ran.await();
-              });
+          .run(context -> {
+            server.start();
+            context.getBean(Job.class).ran.await();
+          });
     }
   }
 
@@ -121,7 +119,8 @@ class DatabaseStoreTest {
                   SELECT string_agg(DISTINCT CASE relname WHEN 'tenure_entry' THEN 'require'
                     WHEN 'tenure_fence' THEN 'admit' END, ' and ')
                   FROM pg_locks JOIN pg_class ON oid = relation
-                  WHERE pid = pg_backend_pid() AND mode <> 'AccessShareLock'""",
+                  WHERE pid = pg_backend_pid() AND mode <> 'AccessShareLock'\
+                  """,
                   String.class));
     }
   }
@@ -176,23 +175,20 @@ class DatabaseStoreTest {
   void theSettingsOfPostgresAreRefusedForAnotherStore() {
     application(H2)
         .withPropertyValues("tenure.store=memory:", "tenure.schema=locks")
-        .run(
-            context ->
-                assertThat(context).getFailure().hasMessageContaining("settings of PostgreSQL"));
+        .run(context ->
+            assertThat(context).getFailure().hasMessageContaining("settings of PostgreSQL"));
   }
 
   @Test
   void anotherDatabaseInATestIsRefusedWithTheStoreForTests() {
     application(H2)
-        .run(
-            context ->
-                assertThat(
-                        new SetupFailureAnalyzer()
-                            .analyze(context.getStartupFailure())
-                            .getDescription())
-                    .contains(
-                        "the application's database is H2",
-                        "set tenure.store=memory: in a profile"));
+        .run(context ->
+            assertThat(
+                    new SetupFailureAnalyzer()
+                        .analyze(context.getStartupFailure())
+                        .getDescription())
+                .contains(
+                    "the application's database is H2", "set tenure.store=memory: in a profile"));
     application(H2)
         .withPropertyValues("tenure.store=memory:")
         .run(context -> assertThat(context).hasSingleBean(CoordinationClient.class));
@@ -205,13 +201,11 @@ class DatabaseStoreTest {
                 .withClassLoader(new FilteredClassLoader(PostgresBackend.class, JdbcBackend.class)),
             application(H2).withBean("other", DataSource.class, () -> pool(H2)),
             application(H2).withPropertyValues("tenure.username=a", "tenure.password=b"))
-        .forEach(
-            application ->
-                application.run(
-                    context ->
-                        assertThat(context)
-                            .getFailure()
-                            .rootCause()
-                            .hasMessageStartingWith("tenure.store is not set")));
+        .forEach(application ->
+            application.run(context ->
+                assertThat(context)
+                    .getFailure()
+                    .rootCause()
+                    .hasMessageStartingWith("tenure.store is not set")));
   }
 }

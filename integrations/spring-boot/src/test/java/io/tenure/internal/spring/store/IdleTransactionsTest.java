@@ -246,11 +246,10 @@ class IdleTransactionsTest {
             SpringFencingGuard.Work<SQLException> idling = () -> other.run(lease, tx -> {});
 
             assertThat(
-                    logOf(
-                        () ->
-                            assertThatThrownBy(() -> guard.run(lease, idling))
-                                .isInstanceOfAny(
-                                    DataAccessException.class, TransactionSystemException.class)))
+                    logOf(() ->
+                        assertThatThrownBy(() -> guard.run(lease, idling))
+                            .isInstanceOfAny(
+                                DataAccessException.class, TransactionSystemException.class)))
                 .contains("for 1 s", "raise the limit with " + PROPERTY);
           });
     }
@@ -272,14 +271,13 @@ class IdleTransactionsTest {
       application
           .withBean(DataSource.class, () -> pool)
           .withBean(DataSourceTransactionManager.class, pool)
-          .run(
-              started -> {
-                context = started;
-                guard = context.getBean(SpringFencingGuard.class);
-                try (Lease lease = client().lock(UUID.randomUUID().toString()).acquire()) {
-                  test.accept(lease);
-                }
-              });
+          .run(started -> {
+            context = started;
+            guard = context.getBean(SpringFencingGuard.class);
+            try (Lease lease = client().lock(UUID.randomUUID().toString()).acquire()) {
+              test.accept(lease);
+            }
+          });
     }
 
     private CoordinationClient client() {
@@ -292,11 +290,10 @@ class IdleTransactionsTest {
 
     int limitAfter(Consumer<TransactionStatus> work) {
       return new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
-          .execute(
-              status -> {
-                work.accept(status);
-                return limit();
-              });
+          .execute(status -> {
+            work.accept(status);
+            return limit();
+          });
     }
   }
 }

@@ -60,13 +60,12 @@ class MemoryStoreTest {
 
   private static long token(ApplicationContextRunner application) {
     List<Long> tokens = new ArrayList<>();
-    application.run(
-        context -> {
-          CoordinationClient client = context.getBean(CoordinationClient.class);
-          try (Lease lease = client.lock("a").acquire()) {
-            tokens.add(lease.token().value());
-          }
-        });
+    application.run(context -> {
+      CoordinationClient client = context.getBean(CoordinationClient.class);
+      try (Lease lease = client.lock("a").acquire()) {
+        tokens.add(lease.token().value());
+      }
+    });
     return tokens.get(0);
   }
 
@@ -130,12 +129,11 @@ class MemoryStoreTest {
           .withBean(
               DataSourceTransactionManager.class, () -> new DataSourceTransactionManager(source))
           .withBean(Accounts.class)
-          .run(
-              context -> {
-                Accounts accounts = context.getBean(Accounts.class);
-                long first = accounts.debit();
-                assertThat(accounts.debit()).isGreaterThan(first);
-              });
+          .run(context -> {
+            Accounts accounts = context.getBean(Accounts.class);
+            long first = accounts.debit();
+            assertThat(accounts.debit()).isGreaterThan(first);
+          });
     }
   }
 
@@ -149,16 +147,15 @@ class MemoryStoreTest {
   @Test
   void theContextsOfTestsShareTheirTokensButNotTheirLocks() {
     ApplicationContextRunner test = application.withBean(TestStores.MARKER, String.class, () -> "");
-    test.run(
-        cached -> {
-          CoordinationClient client = cached.getBean(CoordinationClient.class);
-          try (Lease before = client.lock("a").acquire()) {
-            long other = token(test);
-            try (Lease after = client.lock("b").acquire()) {
-              assertThat(other).isStrictlyBetween(before.token().value(), after.token().value());
-            }
-          }
-        });
+    test.run(cached -> {
+      CoordinationClient client = cached.getBean(CoordinationClient.class);
+      try (Lease before = client.lock("a").acquire()) {
+        long other = token(test);
+        try (Lease after = client.lock("b").acquire()) {
+          assertThat(other).isStrictlyBetween(before.token().value(), after.token().value());
+        }
+      }
+    });
   }
 
   @Test
@@ -201,19 +198,16 @@ class MemoryStoreTest {
 
     production
         .withConfiguration(AutoConfigurations.of(configuration))
-        .withInitializer(
-            context ->
-                context.addBeanFactoryPostProcessor(
-                    new LazyInitializationBeanFactoryPostProcessor()))
+        .withInitializer(context ->
+            context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
         .run(context -> assertThat(context.getBeanNamesForType(MongoClient.class)).hasSize(1));
     assertRefused(production.withBean(MongoClient.class, () -> mock(MongoClient.class)), "MongoDB");
     assertRefused(
-        production.withInitializer(
-            context ->
-                context
-                    .getBeanFactory()
-                    .registerSingleton(
-                        "details", StorePropertiesTest.details(StoreProperties.mongo(context)))),
+        production.withInitializer(context ->
+            context
+                .getBeanFactory()
+                .registerSingleton(
+                    "details", StorePropertiesTest.details(StoreProperties.mongo(context)))),
         "MongoDB");
   }
 

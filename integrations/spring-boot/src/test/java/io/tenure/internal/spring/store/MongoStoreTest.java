@@ -66,10 +66,9 @@ class MongoStoreTest {
   @Test
   void theDefaultHostIsRefusedAlsoIfAnotherVersionsPropertyIsSet() {
     application(PREFIX + "port=" + server.port(), IGNORED + "uri=" + server.url())
-        .run(
-            context ->
-                assertThatThrownBy(() -> backend(context))
-                    .hasMessageContainingAll("default host", "set " + PREFIX + "uri"));
+        .run(context ->
+            assertThatThrownBy(() -> backend(context))
+                .hasMessageContainingAll("default host", "set " + PREFIX + "uri"));
   }
 
   @Test
@@ -87,17 +86,15 @@ class MongoStoreTest {
         .withConfiguration(
             AutoConfigurations.of(
                 ClassUtils.resolveClassName(reactive, null), TenureAutoConfiguration.class))
-        .withInitializer(
-            context ->
-                context.addApplicationListener(
-                    event -> {
-                      if (event instanceof ContextRefreshedEvent) {
-                        groups.add(eventLoopsOf(context.getBean("mongo")));
-                        groups.add(eventLoopsOf(context.getBean("reactiveStreamsMongoClient")));
-                        assertThat(groups).noneMatch(ExecutorService::isShutdown);
-                        throw new IllegalStateException("a setting is missing");
-                      }
-                    }))
+        .withInitializer(context ->
+            context.addApplicationListener(event -> {
+              if (event instanceof ContextRefreshedEvent) {
+                groups.add(eventLoopsOf(context.getBean("mongo")));
+                groups.add(eventLoopsOf(context.getBean("reactiveStreamsMongoClient")));
+                assertThat(groups).noneMatch(ExecutorService::isShutdown);
+                throw new IllegalStateException("a setting is missing");
+              }
+            }))
         .run(context -> assertThat(context).getFailure().hasMessage("a setting is missing"));
 
     assertThat(groups).hasSize(2).allMatch(ExecutorService::isShutdown);
@@ -113,13 +110,11 @@ class MongoStoreTest {
   @Test
   void aMissingDatabaseOrClientIsNamed() {
     application(PREFIX + "uri=mongodb://" + server.address())
-        .run(
-            context ->
-                assertThatThrownBy(() -> backend(context))
-                    .hasMessageContaining("set " + PREFIX + "database"));
+        .run(context ->
+            assertThatThrownBy(() -> backend(context))
+                .hasMessageContaining("set " + PREFIX + "database"));
     new ApplicationContextRunner()
-        .run(
-            context ->
-                assertThatThrownBy(() -> backend(context)).hasMessageContaining("MongoClient"));
+        .run(context ->
+            assertThatThrownBy(() -> backend(context)).hasMessageContaining("MongoClient"));
   }
 }

@@ -178,15 +178,14 @@ class MySqlStoreTest {
     try (Lease lease = context.getBean(CoordinationClient.class).lock("reports").acquire()) {
       for (boolean rollsBack : List.of(false, true)) {
         new TransactionTemplate(context.getBean(PlatformTransactionManager.class))
-            .executeWithoutResult(
-                status -> {
-                  guard.admit(lease);
-                  guard.admit(lease);
-                  assertThat(timeout.get()).isEqualTo(300);
-                  if (rollsBack) {
-                    status.setRollbackOnly();
-                  }
-                });
+            .executeWithoutResult(status -> {
+              guard.admit(lease);
+              guard.admit(lease);
+              assertThat(timeout.get()).isEqualTo(300);
+              if (rollsBack) {
+                status.setRollbackOnly();
+              }
+            });
         assertThat(timeout.get()).isEqualTo(before);
       }
     }

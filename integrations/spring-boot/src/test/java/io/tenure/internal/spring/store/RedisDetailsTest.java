@@ -53,10 +53,8 @@ class RedisDetailsTest {
     return new ApplicationContextRunner()
         .withConfiguration(
             AutoConfigurations.of(type("RedisAutoConfiguration"), SslAutoConfiguration.class))
-        .withInitializer(
-            context ->
-                context.addBeanFactoryPostProcessor(
-                    new LazyInitializationBeanFactoryPostProcessor()))
+        .withInitializer(context ->
+            context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
         .withPropertyValues(
             Stream.of(properties).map(it -> "spring.data.redis." + it).toArray(String[]::new));
   }
@@ -69,9 +67,8 @@ class RedisDetailsTest {
 
   private static void assertLocks(ApplicationContextRunner application) {
     withTenure(application)
-        .run(
-            context ->
-                answer(context.getBean(CoordinationClient.class).lock("x").acquireAsync()).close());
+        .run(context ->
+            answer(context.getBean(CoordinationClient.class).lock("x").acquireAsync()).close());
   }
 
   @ParameterizedTest
@@ -87,11 +84,10 @@ class RedisDetailsTest {
           """)
   void eachKindOfServerHasItsAddress(String properties, String address) {
     application(properties.split(" "))
-        .run(
-            context -> {
-              assertThat(RedisDetails.of(context).orElseThrow().address()).isEqualTo(address);
-              assertThat(RedisBackend.connect(address).traits().store()).isEqualTo("Redis");
-            });
+        .run(context -> {
+          assertThat(RedisDetails.of(context).orElseThrow().address()).isEqualTo(address);
+          assertThat(RedisBackend.connect(address).traits().store()).isEqualTo("Redis");
+        });
   }
 
   @ParameterizedTest
@@ -132,10 +128,9 @@ class RedisDetailsTest {
     factory.setAutoStartup(false);
     application
         .withBean(LettuceConnectionFactory.class, () -> factory)
-        .run(
-            context ->
-                assertThat(RedisDetails.of(context).orElseThrow().address())
-                    .startsWith(scheme + "://"));
+        .run(context ->
+            assertThat(RedisDetails.of(context).orElseThrow().address())
+                .startsWith(scheme + "://"));
   }
 
   @Test
@@ -147,10 +142,9 @@ class RedisDetailsTest {
   void aMissingBackendIsNamed() {
     withTenure(application("host=cache"))
         .withClassLoader(new FilteredClassLoader(RedisBackend.class))
-        .run(
-            context ->
-                assertThatThrownBy(() -> context.getBean(CoordinationClient.class))
-                    .hasMessageContaining("add the dependency io.tenure:tenure-backend-redis"));
+        .run(context ->
+            assertThatThrownBy(() -> context.getBean(CoordinationClient.class))
+                .hasMessageContaining("add the dependency io.tenure:tenure-backend-redis"));
   }
 
   /** Testcontainers and Docker Compose provide such a bean, as with {@code @ServiceConnection}. */

@@ -109,12 +109,11 @@ class StoreUriTest {
 
     assertThat(refused).hasSizeGreaterThan(10);
     Stream.concat(MistypedAddresses.FOREIGN.stream(), refused.stream())
-        .forEach(
-            address ->
-                new ApplicationContextRunner()
-                    .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
-                    .withPropertyValues("tenure.store=" + address)
-                    .run(context -> assertReportsNoPassword(context.getStartupFailure())));
+        .forEach(address ->
+            new ApplicationContextRunner()
+                .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
+                .withPropertyValues("tenure.store=" + address)
+                .run(context -> assertReportsNoPassword(context.getStartupFailure())));
   }
 
   private static void assertReportsNoPassword(Throwable failure) {

@@ -51,9 +51,8 @@ class TasksAfterMigrationTest {
         .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
         .withPropertyValues("tenure.store=memory:", "tenure.lease-ttl=5m")
         .withUserConfiguration(Application.class)
-        .run(
-            context ->
-                assertThat(context.getBean(Application.class).steps)
-                    .containsExactly("migration", "task"));
+        .run(context ->
+            assertThat(context.getBean(Application.class).steps)
+                .containsExactly("migration", "task"));
   }
 }

@@ -42,10 +42,8 @@ class TestStoresTest {
   @Test
   void aTestWithoutADatabaseOrWithAMockLocksInMemory() {
     for (ApplicationContextRunner application : List.of(test, mocked(test))) {
-      application.run(
-          context ->
-              assertThat(context.getBean(CoordinationClient.class).lock("a").tryAcquire())
-                  .isPresent());
+      application.run(context ->
+          assertThat(context.getBean(CoordinationClient.class).lock("a").tryAcquire()).isPresent());
     }
   }
 
