@@ -14,6 +14,7 @@ import java.util.Properties;
  */
 final class DriverTls {
   private static final String MODE = "sslmode";
+  private static final String SSL = "ssl";
   private static final String TRUST = "sslrootcert";
   private static final String SYSTEM = "system";
   private static final String REQUIRE = "require";
@@ -37,6 +38,7 @@ final class DriverTls {
             .map(DriverTls::checkMode)
             .or(() -> modeOfSsl(properties))
             .or(() -> modeOfFiles(properties));
+    properties.remove(SSL);
     if (access.tls()) {
       applyOwnSettings(properties, access);
     } else {
@@ -52,9 +54,12 @@ final class DriverTls {
     return mode;
   }
 
-  /** The driver takes every value of {@code ssl} for false, except "true" and an empty one. */
+  /**
+   * The driver understands only "true", "false" and an empty {@code ssl}. Depending on its version,
+   * it refuses any other value or takes it for false.
+   */
   private static Optional<String> modeOfSsl(Properties properties) {
-    String ssl = properties.getProperty("ssl", "false").toLowerCase(Locale.ROOT);
+    String ssl = properties.getProperty(SSL, "false").toLowerCase(Locale.ROOT);
     return switch (ssl) {
       case "false", "0", "off", "no" -> Optional.empty();
       case "true", "" -> Optional.of(VERIFY_FULL);

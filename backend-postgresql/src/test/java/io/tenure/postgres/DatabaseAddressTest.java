@@ -140,7 +140,7 @@ class DatabaseAddressTest {
         .allSatisfy(name ->
             assertThat(
                     DatabaseAddress.parse("postgresql://db/app?" + name + "=require").properties())
-                .containsKey(name));
+                .containsKey(name.equals("ssl") ? "sslmode" : name));
   }
 
   @Test
