@@ -4,7 +4,7 @@
   <parent>
     <groupId>io.micronaut.platform</groupId>
     <artifactId>micronaut-parent</artifactId>
-    <version>5.2.5</version>
+    <version>5.0.2</version>
     <relativePath/>
   </parent>
 
