@@ -102,7 +102,7 @@ final class GradleBuilds {
     Map<String, String> projects =
         Map.of(
             "none", PLAIN + mongodb,
-            "too-old", plain(LibraryCombinations.MICRONAUT) + mongodb);
+            "too-old", plain(LibraryCombinations.MICRONAUT_4) + mongodb);
 
     Path root = Gradle.resolve("drivers", projects);
 

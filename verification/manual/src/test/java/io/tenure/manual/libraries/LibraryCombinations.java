@@ -49,14 +49,19 @@ final class LibraryCombinations {
   private static final String QUARKUS =
       "io.quarkus:quarkus-bom:"
           + Maven.read("examples/frameworks/quarkus/pom.xml", "quarkus.version");
-  static final String MICRONAUT =
+  private static final String MICRONAUT =
       "io.micronaut.platform:micronaut-platform:"
           + Maven.read("examples/frameworks/micronaut/pom.xml", "version");
+
+  /** This line of Micronaut chooses a driver for MongoDB that is too old. */
+  static final String MICRONAUT_4 = "io.micronaut.platform:micronaut-platform:4.10.12";
+
   private static final List<String> FRAMEWORKS =
       List.of(
           SPRING_BOOT + Maven.read("pom.xml", "spring-boot-3.version"),
           SPRING_BOOT + Maven.read("integrations/spring-boot/pom.xml", "spring-boot.version"),
           QUARKUS,
+          MICRONAUT_4,
           MICRONAUT);
 
   private static final Library CONSUL = backend("consul");
@@ -184,9 +189,9 @@ final class LibraryCombinations {
         new Clash(with(consulApi, CONSUL, Library.gson("2.10")), "httpclient 4.5.13", bothDeclared),
         new Clash(with(CONSUL).under(QUARKUS), bridge, with(CONSUL, unused(bridge)).under(QUARKUS)),
         new Clash(
-            with(MONGODB).under(MICRONAUT),
+            with(MONGODB).under(MICRONAUT_4),
             "org.mongodb:mongodb-driver-bom 5.4",
-            with(MONGODB).under("org.mongodb:mongodb-driver-bom:5.4.0", MICRONAUT)));
+            with(MONGODB).under("org.mongodb:mongodb-driver-bom:5.4.0", MICRONAUT_4)));
   }
 
   /** These clashes cause no error that Tenure could explain. */
