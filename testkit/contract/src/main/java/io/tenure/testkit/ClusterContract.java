@@ -185,6 +185,12 @@ public abstract class ClusterContract {
   private void assertKeptThroughout(Runnable failure) {
     Recorder<CoordinationEvent> events = new Recorder<>();
     List<StoreServer> members = followersFirst();
+    if (!hasQuorum()) {
+      // After an earlier test's promotion, the first new entry waits for its own client's TTL.
+      try (CoordinationClient first = joinShortLived("first", members)) {
+        granted(get(acquire(first))).close();
+      }
+    }
     Lease lease = granted(get(acquire(join("a", members, events))));
     CompletableFuture<Lease> waiting = acquire(join("b", members, new Recorder<>()));
     try (LeaseProbe probe = LeaseProbe.in(lease)) {
