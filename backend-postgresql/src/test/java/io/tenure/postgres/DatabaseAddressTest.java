@@ -97,6 +97,13 @@ class DatabaseAddressTest {
     assertThat(SslMode.of(address.properties())).isEqualTo(mode);
   }
 
+  /** The driver refuses such a value from version 42.7.15 on. */
+  @Test
+  void theDriverDoesNotGetAValueOfSslThatOnlyTenureUnderstands() {
+    assertThat(DatabaseAddress.parse("postgresql://db/app?ssl=0").properties())
+        .doesNotContainKey("ssl");
+  }
+
   @Test
   void aPasswordThatLooksLikeAPortAndADatabaseIsNotShown() {
     assertThat(DatabaseAddress.parse("postgresql://me:12/secret@db").toString())
