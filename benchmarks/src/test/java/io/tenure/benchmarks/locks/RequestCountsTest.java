@@ -28,16 +28,24 @@ class RequestCountsTest {
   /** For heartbeats, and for the server's own requests and those of the measurement. */
   private static final double TOLERANCE = 0.5;
 
+  /**
+   * The requests of a waiter that reads one turn early. Beside the two of every cycle, it needs
+   * three for its first watch and its read, two to watch again once it is next in line, and one if
+   * it has to repeat the read.
+   */
+  private static final int WITH_AN_EARLY_READ = 8;
+
   @Test
   @NeedsStore("etcd")
-  void anEtcdCycleTakesTwoRequestsAndThreeMoreIfItWaitsForKeysThatItHasNotWatchedYet()
-      throws Exception {
-    assertThat(concurrentRequests("etcd", ServerCounts::etcd, 2, 5)).isPositive().isLessThan(1);
+  void anEtcdCycleTakesTwoRequestsAndAtMostSixMoreIfItWaits() throws Exception {
+    assertThat(concurrentRequests("etcd", ServerCounts::etcd, 2, WITH_AN_EARLY_READ))
+        .isPositive()
+        .isLessThan(1);
   }
 
   @Test
-  void aZooKeeperCycleTakesTwoRequestsAndThreeMoreIfItWaits() throws Exception {
-    assertThat(concurrentRequests("zookeeper", ServerCounts::zookeeper, 2, 5))
+  void aZooKeeperCycleTakesTwoRequestsAndAtMostSixMoreIfItWaits() throws Exception {
+    assertThat(concurrentRequests("zookeeper", ServerCounts::zookeeper, 2, WITH_AN_EARLY_READ))
         .isPositive()
         .isLessThan(1);
   }
