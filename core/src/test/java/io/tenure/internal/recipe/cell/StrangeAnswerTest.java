@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.NullSource;
 
 /** A backend that returns a wrong type of answer: the write fails as unknown. */
 class StrangeAnswerTest {
@@ -25,6 +26,7 @@ class StrangeAnswerTest {
 
   @ParameterizedTest
   @MethodSource("strange")
+  @NullSource
   void anAnswerThatFitsNoWriteEndsItAsUnknown(WriteOutcome answer) {
     Stage stage = new Stage();
     stage.store.written = answer;

@@ -3,6 +3,7 @@ package io.tenure.internal.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,5 +70,6 @@ class JsonTest {
     value.put("list", List.of(Map.of(), List.of(), "x"));
     assertThat(Json.parse(Json.write(value))).isEqualTo(value);
     assertThat(Json.write(List.of(1, Json.NULL, true))).isEqualTo("[1,null,true]");
+    assertThat(Json.write(Collections.singletonList(null))).isEqualTo("[null]");
   }
 }
