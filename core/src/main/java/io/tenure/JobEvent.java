@@ -122,7 +122,8 @@ public interface JobEvent {
    *
    * @param name the job's name
    * @param key the key, if the job has keys
-   * @param dropped the due times, oldest first. The list has at most the first 100
+   * @param dropped the due times, oldest first. The list has at most the first 100, and of a former
+   *     schedule at most the first 16
    */
   record RunsDropped(String name, Optional<String> key, List<Instant> dropped) implements JobEvent {
     /** Copies the list. */

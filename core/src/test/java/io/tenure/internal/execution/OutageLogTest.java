@@ -110,14 +110,8 @@ class OutageLogTest {
   }
 
   @Test
-  void whatDidNotRunDuringAnOutageIsOneSentence() {
-    List<Instant> missed = List.of(Instant.ofEpochSecond(0), Instant.ofEpochSecond(60));
+  void aRunThatIsGivenUpIsOneSentence() {
     Instant due = Instant.ofEpochSecond(120);
-    assertThat(lines(() -> events.emit(new CoordinationEvent.RunsMissed("job", missed, due))))
-        .anyMatch(line ->
-            line.endsWith(
-                "'job': 2 due times since 1970-01-01T00:00:00Z were missed; running for"
-                    + " 1970-01-01T00:02:00Z"));
     assertThat(lines(() -> events.emit(new CoordinationEvent.RunSkipped("job", due, 3))))
         .anyMatch(line ->
             line.endsWith(

@@ -46,6 +46,11 @@ public record Dropped(List<Instant> times, Reason reason, Optional<Instant> caug
     this(times, reason, Optional.empty());
   }
 
+  /** Returns whether further times may have been dropped, which the list does not have. */
+  public boolean mayBeIncomplete() {
+    return times.size() >= JobProgress.MAX_MISSED || reason == Reason.SCHEDULE_CHANGED;
+  }
+
   static Dropped missed(List<Instant> times, Instant caughtUp) {
     return new Dropped(times, Reason.MISSED, Optional.of(caughtUp));
   }

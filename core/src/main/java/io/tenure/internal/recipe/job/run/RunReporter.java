@@ -99,23 +99,26 @@ public final class RunReporter {
       return;
     }
     if (dropped.caughtUp().isPresent()) {
-      // This event has no room for a key, so a key reports the times as dropped too.
-      var missed =
-          new CoordinationEvent.RunsMissed(name, dropped.times(), dropped.caughtUp().get());
-      emit(id, missed, () -> announceDropped(id, dropped));
-    } else {
-      announceDropped(id, dropped);
+      Instant due = dropped.caughtUp().get();
+      context.events.emitUnlogged(new CoordinationEvent.RunsMissed(name, dropped.times(), due));
+      // That event has no room for a key, so a key reports the times as dropped too.
+      if (id.key().isEmpty()) {
+        eventLog.warn("'{}': {} were missed; running for {}", name, dueTimes(dropped), due);
+        return;
+      }
     }
-  }
-
-  private void announceDropped(JobId id, Dropped dropped) {
-    List<Instant> times = dropped.times();
-    context.events.emit(new JobEvent.RunsDropped(name, id.key(), times));
+    context.events.emit(new JobEvent.RunsDropped(name, id.key(), dropped.times()));
     warn(
         id,
         Kind.DROPPED,
-        "%s: %d due times since %s are dropped, because %s"
-            .formatted(id, times.size(), times.get(0), reason(dropped)));
+        "%s: %s are dropped, because %s".formatted(id, dueTimes(dropped), reason(dropped)));
+  }
+
+  /** The CLI tells operators to search the log for "due times since". */
+  private static String dueTimes(Dropped dropped) {
+    List<Instant> times = dropped.times();
+    return "%s%d due times since %s"
+        .formatted(dropped.mayBeIncomplete() ? "at least " : "", times.size(), times.getFirst());
   }
 
   private static String reason(Dropped dropped) {
