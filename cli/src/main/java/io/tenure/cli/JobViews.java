@@ -47,10 +47,9 @@ record JobViews(Operator operator, Arguments arguments) {
     silences.addProblemsTo(json);
     List<String> lines =
         new ArrayList<>(new JobText(OverviewText.current()).lines(job, replicas, silences));
-    if (arguments.key().isPresent()) {
-      lines.add(1, JobText.line("Key:", arguments.key().get()));
-      lines.addAll(JobText.whereToFindDroppedRuns());
-    }
+    arguments.key().ifPresent(key -> lines.add(1, JobText.line("Key:", key)));
+    lines.addAll(
+        JobText.whereToFindDroppedRuns(arguments.key().isPresent() || job.keys().isPresent()));
     return new Answer(lines, json);
   }
 

@@ -78,6 +78,8 @@ class JobCommandsTest {
         assertThat(tenure("job show reports").out())
             .containsPattern("Last run: +given up in attempt 3 on billing-1")
             .containsPattern("Last failure: +the last run")
+            .containsPattern("Dropped runs: +not stored; .* logs for 'due times since'")
+            .doesNotContain("DEBUG")
             .containsPattern("State: +paused")
             .contains("error java.io.IOException", ", token "));
   }

@@ -67,7 +67,8 @@ class JobKeysTest {
       eventually(() ->
           assertThat(tenure("job show invoices --for acme").out())
               .containsPattern("Key: +acme")
-              .containsPattern("Dropped runs: +not stored; search the replicas' logs")
+              .containsPattern("Dropped runs: +not stored; .* logs for 'due times since'")
+              .contains("logs them at DEBUG")
               .containsPattern("Upcoming: +2069.*\\R +2169.*\\R +2269"));
 
       assertThat(tenure("job run invoices --for acme --wait 1m --due " + DUE).out())
@@ -77,7 +78,9 @@ class JobKeysTest {
 
       eventually(() ->
           assertThat(tenure("job list").out()).containsPattern("invoices.*1 of 2 keys failing"));
-      assertThat(tenure("job show invoices").out()).containsPattern("Failing keys: +bad");
+      assertThat(tenure("job show invoices").out())
+          .containsPattern("Failing keys: +bad")
+          .contains("logs them at DEBUG");
       assertThat(tenure("job list --json").out()).contains("\"failingKeys\":[\"bad\"]");
       assertThat(tenure("job run invoices").err()).contains("name one with --for");
       assertThat(tenure("job show invoices --for nobody").err()).contains("has no key 'nobody'");
