@@ -126,6 +126,9 @@ public final class Drill {
         failed == 0
             ? "All " + checks.size() + " checks passed."
             : failed + " of " + checks.size() + " checks failed.");
+    if (failed > 0 && arguments.unguarded) {
+      out.println("Without a guard, the late write gets in. Omit --unguarded to see it refused.");
+    }
     return failed == 0;
   }
 }

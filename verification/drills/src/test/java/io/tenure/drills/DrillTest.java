@@ -43,7 +43,7 @@ final class DrillTest {
           .contains("LATE WRITE WAS ACCEPTED")
           .contains("FAIL  the late write of replica-")
           .contains("FAIL  the ledger's tokens go back")
-          .contains("2 of 11 checks failed.");
+          .contains("2 of 11 checks failed.", "Omit --unguarded to see it refused.");
     }
   }
 
