@@ -103,7 +103,8 @@ final class DrillTest {
   void aStoreThatDoesNotAnswerIsAFailureAndNotAWait() throws IOException, InterruptedException {
     try (ChildProgram drill = start("--store", "zookeeper://127.0.0.1:1")) {
       assertThat(drill.exitCode()).isEqualTo(1);
-      assertThat(drill.output()).contains("FAIL  ").contains("127.0.0.1:1 (Connection refused)");
+      assertThat(drill.output())
+          .containsPattern("FAIL  .* 127\\.0\\.0\\.1:1 \\(.*Connection refused\\)");
     }
   }
 
