@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which content of changing PEM files a new connection gets. */
@@ -71,12 +72,12 @@ class TlsFilesTest {
     assertThat(files.current().context()).isNotSameAs(before.context());
   }
 
-  @Test
-  void aCertificateAndItsKeyAreTakenOnlyTogether() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"new, old", "old, new"})
+  void aCertificateAndItsKeyAreTakenOnlyTogether(String certificateAlias, String keyAlias)
+      throws Exception {
     TlsContent before = files.current();
-    install("new", "old");
-    assertKept(before, "does not belong");
-    install("old", "new");
+    install(certificateAlias, keyAlias);
     assertKept(before, "does not belong");
 
     install("new", "new");
