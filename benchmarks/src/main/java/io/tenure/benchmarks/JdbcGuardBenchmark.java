@@ -9,8 +9,9 @@ import io.tenure.fencing.FenceColumn;
 import io.tenure.fencing.GuardedDatabase;
 import io.tenure.fencing.JdbcFencingGuard;
 import io.tenure.inmemory.InMemoryBackend;
-import java.io.IOException;
+import io.tenure.testkit.server.StoreServer;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -23,8 +24,8 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/// Compares a PostgreSQL transaction that changes one row with the same transaction behind a guard.
-/// Both variants use the same connection, and each variant writes its own row.
+/// Compares a transaction that changes one row with the same transaction behind a guard. Both
+/// variants use the same connection, and each variant writes its own row.
 @State(Scope.Thread)
 public class JdbcGuardBenchmark {
   private static final String RESOURCE = "accounts/42";
@@ -33,13 +34,13 @@ public class JdbcGuardBenchmark {
   private final JdbcFencingGuard guard = JdbcFencingGuard.onTable("tenure_fence");
   private final FenceColumn fence = FenceColumn.of("account", "fence");
 
-  /// Whether a commit waits for the disk, as it does by default.
-  @Param({"on", "off"})
+  /// The database, as [SqlDatabase] names it.
+  @Param({"postgresql", "mariadb", "mysql"})
   @SuppressWarnings("NullAway.Init") // JMH sets it
-  public String synchronousCommit;
+  public String store;
 
   @SuppressWarnings("NullAway.Init") // set in start
-  private Postgres server;
+  private StoreServer server;
 
   @SuppressWarnings("NullAway.Init") // set in start
   private Connection tx;
@@ -53,9 +54,9 @@ public class JdbcGuardBenchmark {
 
   /// Starts the server, with two accounts.
   @Setup
-  public void start() throws IOException, SQLException {
-    server = new Postgres();
-    tx = server.connect(synchronousCommit.equals("on"));
+  public void start() throws SQLException {
+    server = SqlDatabase.start(store);
+    tx = DriverManager.getConnection(server.url());
     database = GuardedDatabase.using(new SingleConnectionDataSource(tx, true)).createTable();
     tx.setAutoCommit(false);
     execute("CREATE TABLE account (id VARCHAR(20) PRIMARY KEY, balance BIGINT NOT NULL)");
@@ -66,7 +67,7 @@ public class JdbcGuardBenchmark {
 
   /// Stops the server.
   @TearDown
-  public void stop() throws IOException, SQLException {
+  public void stop() throws SQLException {
     client.close();
     tx.close();
     server.close();
@@ -84,10 +85,16 @@ public class JdbcGuardBenchmark {
         });
   }
 
-  /// Measures a call of [GuardedDatabase], which sets the idle limit and admits twice.
+  /// Measures a call of [GuardedDatabase] with a name that the guard knows.
   @Benchmark
   public void guardedDatabase(GuardedPair pair) throws Exception {
     pair.run(this::plain, () -> database.run(lease, _ -> write("guarded")));
+  }
+
+  /// Measures a call of [GuardedDatabase] with a new name, as with a lock for each order.
+  @Benchmark
+  public void guardedDatabaseWithNewName(GuardedPair pair) throws Exception {
+    pair.run(this::plain, () -> database.run("orders/" + ++last, lease, _ -> write("guarded")));
   }
 
   /// Measures `admitOnce` with a new sequence number for each write.

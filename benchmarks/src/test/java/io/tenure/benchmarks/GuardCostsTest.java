@@ -3,6 +3,7 @@ package io.tenure.benchmarks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import io.tenure.testkit.server.NeedsStore;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openjdk.jmh.runner.options.CommandLineOptions;
@@ -18,9 +19,18 @@ class GuardCostsTest {
 
   @Test
   @Tag("release")
+  @NeedsStore("postgresql")
   void aBenchmarkOnPostgresRunsAndHasARow() throws Exception {
-    assertThat(rowOf("JdbcGuardBenchmark.admitOnce -p synchronousCommit=off"))
-        .startsWith("| admitOnce, synchronousCommit off | ");
+    assertThat(rowOf("JdbcGuardBenchmark.admitOnce -p store=postgresql"))
+        .startsWith("| admitOnce, store postgresql | ");
+  }
+
+  @Test
+  @Tag("release")
+  @NeedsStore("postgresql")
+  void aFrozenLeaderWithManyWritersIsReplacedAndHasARow() throws Exception {
+    assertThat(FrozenWriters.row("postgresql", 1))
+        .matches("\\| PostgreSQL .*( \\| [\\d.]+ s){2} \\|");
   }
 
   private static String rowOf(String which) throws Exception {

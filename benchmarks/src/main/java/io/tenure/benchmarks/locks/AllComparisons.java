@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 public final class AllComparisons {
   private static final String THREE = "postgresql,mariadb,redis";
   private static final String FIVE = THREE + ",etcd,zookeeper";
-  private static final String ALL = FIVE + ",mongodb,consul,kubernetes,sqlite";
+  private static final String SEVEN = FIVE + ",mongodb,consul";
+  private static final String ALL = SEVEN + ",kubernetes,sqlite";
 
   private final List<String> overrides;
 
@@ -32,9 +33,6 @@ public final class AllComparisons {
             "--rates=100,300 --round-trip-ms=1 --warm-up=120"));
     ArrivalComparison.TABLE.print(
         section(
-            "The same at a higher rate", "redis", "--rates=400 --round-trip-ms=1 --warm-up=120"));
-    ArrivalComparison.TABLE.print(
-        section(
             "The same with new names",
             "mariadb,redis",
             "--names=new --rates=100 --round-trip-ms=1 --warm-up=20"));
@@ -42,16 +40,18 @@ public final class AllComparisons {
         section("Busy locks", FIVE, "--round-trip-ms=1 --warm-up=30 --seconds=1.5 --rounds=5"));
     CrowdComparison.TABLE.print(
         section("24 clients", "postgresql", "--warm-up=20 --seconds=1.5 --rounds=5"));
-    CrowdBenchmark.TABLE.print(section("Crowds", "mariadb,redis", "--warm-up=10 --seconds=15"));
+    CrowdBenchmark.TABLE.print(
+        section("Crowds", THREE, "--round-trip-ms=1 --warm-up=10 --seconds=15"));
     CasComparison.print(section("Handovers", THREE, "--warm-up=6 --seconds=0 --rounds=5"));
+    // Each of the two libraries gets this warm-up.
     ThroughputComparison.print(
         section(
             "Free locks over a network",
-            THREE,
-            "--names=new --round-trip-ms=1 --warm-up=20 --seconds=1 --rounds=5"));
-    // Each of the two libraries gets this warm-up. This chart replaces the earlier ones.
+            SEVEN,
+            "--names=new --round-trip-ms=1 --warm-up=30 --seconds=1 --rounds=7"));
+    // This chart replaces the earlier ones.
     ThroughputComparison.print(
-        section("Free locks", ALL, "--names=new --warm-up=60 --seconds=1 --rounds=7"));
+        section("Free locks", ALL, "--names=new --warm-up=45 --seconds=1 --rounds=7"));
     ClientsComparison.TABLE.print(
         section("Eight clients", "mongodb", "--names=new --warm-up=8 --seconds=1 --rounds=5"));
     AttemptComparison.TABLE.print(

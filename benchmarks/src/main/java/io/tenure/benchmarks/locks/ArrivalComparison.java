@@ -35,6 +35,9 @@ public final class ArrivalComparison {
         SlowLink link = new SlowLink(store.server(), options.roundTrip());
         Competitors competitors = new Competitors(List.of(store.peer(), store.tenure()), link)) {
       competitors.growTo(CLIENTS);
+      for (WaitingLocks client : competitors.allClients()) {
+        Turns.lockNewNames(lock -> client.acquirer().acquire(lock).close(), options);
+      }
       competitors.warmUp(
           name, options.warmUpSeconds(), (_, pool, own) -> warmUp(pool, own, options));
       for (int rate : options.rates()) {

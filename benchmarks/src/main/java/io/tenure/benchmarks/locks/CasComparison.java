@@ -152,6 +152,7 @@ public final class CasComparison {
     for (Future<AutoCloseable> lock : acquiring) {
       entrant.held.add(lock.get());
     }
+    Turns.lockNewNames(entrant.client::cycle, options);
     long begun = System.nanoTime();
     double third = options.warmUpSeconds() / 3;
     do {

@@ -29,9 +29,10 @@ public final class ClientsComparison {
     private final ThreadLocal<Locker> own =
         ThreadLocal.withInitial(() -> clients.get(assigned.getAndIncrement()));
 
-    void connect(LockImplementation library) throws Exception {
+    void connect(LockImplementation library, Options options) throws Exception {
       for (int i = 0; i < CLIENTS; i++) {
         clients.add(library.connect().call());
+        Turns.lockNewNames(clients.getLast()::cycle, options);
       }
     }
 
@@ -69,8 +70,8 @@ public final class ClientsComparison {
     try (Rivals rivals = Rivals.start(store, options.roundTrip());
         Fleet tenure = new Fleet();
         Fleet peer = new Fleet()) {
-      tenure.connect(rivals.tenure());
-      peer.connect(rivals.peer());
+      tenure.connect(rivals.tenure(), options);
+      peer.connect(rivals.peer(), options);
       return rivals.compare(
           options,
           seconds -> tenure.perSecond(seconds, options.newNames()),

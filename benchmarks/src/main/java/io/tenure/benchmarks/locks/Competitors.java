@@ -39,6 +39,11 @@ final class Competitors implements AutoCloseable {
     }
   }
 
+  /// Returns the clients of all libraries.
+  List<WaitingLocks> allClients() {
+    return clients.values().stream().flatMap(List::stream).toList();
+  }
+
   /// Lets the libraries take turns for some time, and prints how busy the JIT compiler still is.
   void warmUp(String store, double seconds, Turn<?> turn) throws Exception {
     CompilationMXBean compiler = ManagementFactory.getCompilationMXBean();
@@ -77,10 +82,8 @@ final class Competitors implements AutoCloseable {
   @Override
   public void close() throws Exception {
     pool.shutdownNow();
-    for (List<WaitingLocks> own : clients.values()) {
-      for (WaitingLocks client : own) {
-        client.stop().close();
-      }
+    for (WaitingLocks client : allClients()) {
+      client.stop().close();
     }
   }
 }

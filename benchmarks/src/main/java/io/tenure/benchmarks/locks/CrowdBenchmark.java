@@ -14,7 +14,7 @@ import org.redisson.config.Config;
 /// one thread, and asks for the lock again as soon as it has released it. It takes `--stores`,
 /// `--warm-up`, `--seconds` and `--round-trip-ms`.
 public final class CrowdBenchmark {
-  private static final List<Integer> CLIENTS = List.of(10, 50, 100, 200);
+  private static final List<Integer> CLIENTS = List.of(10, 50, 100);
 
   static final Table TABLE =
       new Table(
@@ -49,7 +49,7 @@ public final class CrowdBenchmark {
     return rows;
   }
 
-  /// With their default threads and connections, 200 clients would open too many files.
+  /// With their default threads and connections, a crowd would open too many files.
   private static WaitingLocks smallRedisson(SlowLink link) {
     Config config = new Config().setNettyThreads(2);
     config.useSingleServer().setAddress(link.url()).setConnectionMinimumIdleSize(1);

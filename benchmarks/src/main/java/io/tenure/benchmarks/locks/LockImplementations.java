@@ -14,7 +14,7 @@ import io.etcd.jetcd.options.PutOption;
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
 import io.tenure.spi.Backend;
-import io.tenure.testkit.server.StoreServer;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -73,8 +73,8 @@ final class LockImplementations {
 
   // ---- etcd
 
-  static LockImplementation jetcd(StoreServer server) {
-    return new LockImplementation("jetcd Lock", () -> jetcd(server.url()));
+  static LockImplementation jetcd(SlowLink link) {
+    return new LockImplementation("jetcd Lock", () -> jetcd(link.url()));
   }
 
   static DatabaseLock.Client jetcd(String url) {
@@ -141,8 +141,8 @@ final class LockImplementations {
 
   // ---- ZooKeeper
 
-  static LockImplementation curator(StoreServer server) {
-    return new LockImplementation("Curator InterProcessMutex", () -> curator(server.address()));
+  static LockImplementation curator(SlowLink link) {
+    return new LockImplementation("Curator InterProcessMutex", () -> curator(link.address()));
   }
 
   static DatabaseLock.Client curator(String address) throws InterruptedException {
@@ -187,10 +187,11 @@ final class LockImplementations {
 
   // ---- Consul
 
-  static LockImplementation consulApi(StoreServer server) {
+  static LockImplementation consulApi(SlowLink link) {
+    URI agent = URI.create(link.url());
     return new LockImplementation(
         "consul-api acquire",
-        () -> new ConsulApiLock(new ConsulClient(server.host(), server.port())));
+        () -> new ConsulApiLock(new ConsulClient(agent.getHost(), agent.getPort())));
   }
 
   private record ConsulApiLock(ConsulClient client, String session) implements Locker {

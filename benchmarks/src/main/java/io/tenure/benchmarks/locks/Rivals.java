@@ -27,15 +27,12 @@ record Rivals(
           "sqlite");
 
   static Rivals start(String store, Duration roundTrip) throws IOException {
-    if (List.of("postgresql", "mariadb", "mongodb", "redis").contains(store)) {
-      return of(ComparedStore.start(store, roundTrip));
-    }
-    if (STORES.contains(store) && !roundTrip.isZero()) {
-      throw new IllegalArgumentException(
-          "--round-trip-ms works for postgresql, mariadb, mongodb and redis, but not for " + store);
+    if (List.of("kubernetes", "sqlite").contains(store) && !roundTrip.isZero()) {
+      throw new IllegalArgumentException("--round-trip-ms does not work for " + store);
     }
     return switch (store) {
-      case "etcd", "zookeeper", "consul" -> of(BenchmarkStore.start(store));
+      case "postgresql", "mariadb", "mongodb", "redis" -> of(ComparedStore.start(store, roundTrip));
+      case "etcd", "zookeeper", "consul" -> of(BenchmarkStore.start(store, roundTrip));
       case "kubernetes" -> KubernetesRivals.start();
       case "sqlite" -> SqliteRivals.start();
       default -> throw new IllegalArgumentException("the stores are " + STORES + ", not " + store);

@@ -68,6 +68,7 @@ public final class ThroughputComparison {
   }
 
   private void warmUp(Locker locker) throws Exception {
+    Turns.lockNewNames(locker::cycle, options);
     perSecond(locker, CasComparison.THREADS, options.warmUpSeconds() * 2 / 3);
     perSecond(locker, 1, options.warmUpSeconds() / 3);
   }

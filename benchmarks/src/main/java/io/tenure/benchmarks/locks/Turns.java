@@ -3,9 +3,12 @@ package io.tenure.benchmarks.locks;
 import io.tenure.benchmarks.locks.DatabaseLock.Client;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -15,7 +18,33 @@ import java.util.stream.IntStream;
 final class Turns {
   private static final AtomicLong NEXT_NAME = new AtomicLong();
 
+  /// So many new names reach 98 % of the 1,024 buckets of a compare-and-swap store.
+  private static final int FIRST_LOCKS = 4_000;
+
+  /// Acquires and releases a lock.
+  interface Cycle {
+    void run(String name) throws Exception;
+  }
+
   private Turns() {}
+
+  /// Warms a client up for `--names=new`, because it reads each of its buckets once. It does
+  /// nothing with other names, or with `--warm-up=0`.
+  static void lockNewNames(Cycle client, Options options) throws Exception {
+    if (!options.newNames() || options.warmUpSeconds() == 0) {
+      return;
+    }
+    try (ExecutorService threads = Executors.newFixedThreadPool(CasComparison.THREADS)) {
+      Callable<Void> cycle =
+          () -> {
+            client.run(newName());
+            return null;
+          };
+      for (Future<Void> done : threads.invokeAll(Collections.nCopies(FIRST_LOCKS, cycle))) {
+        done.get();
+      }
+    }
+  }
 
   /// Returns a name that no lock of this JVM has had.
   static String newName() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.StoreServer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -58,7 +59,7 @@ class RequestCountsTest {
       String store, Function<StoreServer, ServerCounts> counters, int uncontended, int contended)
       throws Exception {
     Map<Scenario, Figures> measured = new EnumMap<>(Scenario.class);
-    try (BenchmarkStore target = BenchmarkStore.start(store)) {
+    try (BenchmarkStore target = BenchmarkStore.start(store, Duration.ZERO)) {
       for (Scenario scenario : Scenario.values()) {
         measured.put(scenario, measure(scenario, target.tenure(), counters.apply(target.server())));
       }
