@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 /// [GuardedDatabase]. The leases are in the same database, and all settings are the defaults.
 public final class FrozenWriters {
   private static final int WRITERS = 32;
-  private static final int RUNS = 5;
+  private static final int RUNS = 3;
   private static final String ELECTION = "writers";
 
   private FrozenWriters() {}

@@ -1,6 +1,5 @@
 package io.tenure.drills;
 
-import io.tenure.spi.Traits;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -89,11 +88,10 @@ public final class Availability {
     return stores;
   }
 
-  /// Returns the TTLs to measure, which by default are the store's minimum and default TTL.
+  /// Returns the TTLs to measure, or the store's default TTL if the arguments name none.
   private List<Duration> ttls(String uri) {
-    Traits traits = Stores.connect(uri).traits();
     return arguments.ttls.isEmpty()
-        ? List.of(traits.minTtl(), traits.defaultTtl())
+        ? List.of(Stores.connect(uri).traits().defaultTtl())
         : List.copyOf(arguments.ttls);
   }
 

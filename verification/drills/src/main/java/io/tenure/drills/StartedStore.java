@@ -10,19 +10,32 @@ final class StartedStore implements ReplicatedStore {
   private final Stores kind;
   private final Supplier<ServerSetup> setup;
   private final StoreCluster cluster;
+  private final String variant;
 
-  private StartedStore(Stores kind, Supplier<ServerSetup> setup, StoreCluster cluster) {
+  private StartedStore(
+      Stores kind, Supplier<ServerSetup> setup, StoreCluster cluster, String variant) {
     this.kind = kind;
     this.setup = setup;
     this.cluster = cluster;
+    this.variant = variant;
   }
 
   static StartedStore start(Stores kind, Supplier<ServerSetup> setup, int size) {
     try {
-      return new StartedStore(kind, setup, setup.get().startCluster(size));
+      return new StartedStore(kind, setup, setup.get().startCluster(size), "");
     } catch (IllegalStateException e) {
       throw new DrillFailure(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /// Returns the same servers under another name in the table of results.
+  StartedStore asVariant(String suffix) {
+    return new StartedStore(kind, setup, cluster, suffix);
+  }
+
+  @Override
+  public String variant() {
+    return variant;
   }
 
   /// Returns a URI with all servers. For a Consul cluster, the URI names only one follower.

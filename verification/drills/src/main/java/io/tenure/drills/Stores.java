@@ -106,7 +106,7 @@ enum Stores {
   }
 
   /// Starts this store once for each setup whose availability is measured. PostgreSQL has two
-  /// setups, with and without PgBouncer.
+  /// setups, with and without PgBouncer, and Consul is measured with and without tuning.
   List<RunningStore> startMeasured() {
     return switch (this) {
       case REDIS, MARIADB, SQLITE -> List.of(startOne());
@@ -117,7 +117,8 @@ enum Stores {
       case CONSUL ->
           List.of(
               StartedStore.start(
-                  this, () -> servers.get().configuration(CONSUL_DEFAULTS), QUORUM_SIZE));
+                  this, () -> servers.get().configuration(CONSUL_DEFAULTS), QUORUM_SIZE),
+              start(QUORUM_SIZE).asVariant(" with raft_multiplier 1"));
       default -> List.of(start(QUORUM_SIZE));
     };
   }

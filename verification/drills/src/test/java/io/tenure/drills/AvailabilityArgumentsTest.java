@@ -10,10 +10,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class AvailabilityArgumentsTest {
   @Test
-  void withoutArgumentsEveryStoreIsMeasuredTwentyTimes() {
+  void withoutArgumentsEveryStoreIsMeasuredTwelveTimes() {
     AvailabilityArguments arguments = AvailabilityArguments.parse();
     assertThat(arguments.stores).containsExactlyElementsOf(Stores.measured());
-    assertThat(arguments.runs).isEqualTo(20);
+    assertThat(arguments.runs).isEqualTo(12);
     assertThat(arguments.ttls).isEmpty();
     assertThat(arguments.help).isFalse();
   }
