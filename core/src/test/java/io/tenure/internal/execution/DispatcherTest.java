@@ -271,4 +271,22 @@ class DispatcherTest {
   private static <E extends Throwable> void throwUndeclared(Throwable e) throws E {
     throw (E) e;
   }
+
+  @Test
+  void aThreadCallsOnlyForTheOwnersThatItHasEnteredAndNotLeft() {
+    Object outer = new Object();
+    Object inner = new Object();
+    try (Dispatcher other = new Dispatcher("other", Optional.empty(), time, time);
+        var _ = dispatcher.enterFor(outer)) {
+      assertThat(dispatcher.isCalling()).isTrue();
+      assertThat(other.isCalling()).isFalse();
+      assertThat(dispatcher.isCallingFor(inner)).isFalse();
+      try (var _ = dispatcher.enterFor(inner)) {
+        assertThat(List.of(outer, inner)).allMatch(dispatcher::isCallingFor);
+      }
+      assertThat(dispatcher.isCallingFor(inner)).isFalse();
+      assertThat(dispatcher.isCallingFor(outer)).isTrue();
+    }
+    assertThat(dispatcher.isCalling()).isFalse();
+  }
 }

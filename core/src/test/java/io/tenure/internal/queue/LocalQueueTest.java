@@ -135,4 +135,22 @@ final class LocalQueueTest {
     assertThat(queue.remove(add(kind))).isTrue();
     return looks;
   }
+
+  @Test
+  void aReaderDoesNotOvertakeAWaitingWriter() {
+    Caller first = add("r");
+    add("w");
+    add("r");
+
+    assertThat(queue.front()).containsExactly(first);
+  }
+
+  @Test
+  void onlySomeReadersEnterTheStoreAtATime() {
+    for (int i = 0; i <= LocalQueue.MAX_ENTERING; i++) {
+      add("r");
+    }
+
+    assertThat(queue.front()).hasSize(LocalQueue.MAX_ENTERING);
+  }
 }

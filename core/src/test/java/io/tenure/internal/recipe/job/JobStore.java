@@ -68,6 +68,9 @@ public final class JobStore implements Backend, StoreConnection, DataLossReports
   /// Receives the delivery of each read of the entries' payloads, and may delay it.
   Executor answersOfQueue = Runnable::run;
 
+  /// The number of watches of whole queues that have begun.
+  public int queueWatches;
+
   /// Receives the delivery of each view of a watched queue, and may delay it.
   public Executor answersOfWatches = Runnable::run;
 
@@ -256,6 +259,7 @@ public final class JobStore implements Backend, StoreConnection, DataLossReports
           answersOfWatches.execute(() -> onView.accept(found));
         };
     feeds.add(feed);
+    queueWatches++;
     if (isFirstViewEmpty) {
       onView.accept(new QueueView(List.of(), 0));
     }

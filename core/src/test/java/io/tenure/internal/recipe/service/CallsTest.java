@@ -6,15 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.tenure.CoordinationEvent.TaskFailed;
 import io.tenure.CoordinationEvent.TaskStuck;
 import io.tenure.FencingToken;
+import io.tenure.LeaderLatch;
 import io.tenure.LeaderService;
 import io.tenure.Lease;
 import io.tenure.NoLeaderException;
 import io.tenure.OutcomeUnknownException;
+import io.tenure.internal.recipe.task.OpenState;
+import io.tenure.spi.Ticker;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /// Calls that run in the leader, and what the end of its term means for them.
@@ -154,5 +158,32 @@ class CallsTest extends ServiceFixture {
     assertThat(problems(one.client())).isEmpty();
     failCall(new Refusal(second));
     assertThat(one.lease().token()).isGreaterThan(second);
+  }
+
+  @Test
+  void aHandoverThatBeginsWhileACallIsAdmittedKeepsTheCallFromItsState() throws Exception {
+    AtomicReference<Runnable> inAdmission = new AtomicReference<>(() -> {});
+    // An admission reads the clock after it has seen that the term is not ending.
+    Ticker ticker =
+        () -> {
+          if (isAdmitting()) {
+            inAdmission.getAndSet(() -> {}).run();
+          }
+          return turns.time.read();
+        };
+    LeaderLatch latch = client(builder("alone").ticker(ticker)).leaderLatch("other");
+    LeaderService<Lease> service = LeaderService.start(latch, "alone", MINUTE, lease -> lease);
+    turns.settle();
+    Lease first = latch.lease().orElseThrow();
+    inAdmission.set(latch::resignAsync);
+
+    Lease state = service.route(MINUTE, (_, own) -> own, _ -> first);
+
+    assertThat(state.token()).isGreaterThan(first.token());
+  }
+
+  private static boolean isAdmitting() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.anyMatch(it -> it.getClassName().equals(OpenState.class.getName())));
   }
 }

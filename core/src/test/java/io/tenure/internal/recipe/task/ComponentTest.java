@@ -2,6 +2,7 @@ package io.tenure.internal.recipe.task;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent.TaskFailed;
 import io.tenure.CoordinationEvent.TaskReturned;
 import io.tenure.CoordinationEvent.TaskStuck;
@@ -132,5 +133,44 @@ class ComponentTest extends TaskFixture {
     turns.pass(MINUTE);
 
     assertThat(log).containsExactly("closed at 8000", "successor at 8000");
+  }
+
+  @Test
+  void theOpeningOfALaterTermIsInterruptedToo() {
+    SingletonTask.startComponent(
+        latch,
+        MINUTE,
+        _ -> {
+          if (!log.isEmpty()) {
+            turns.sleep(DAY);
+          }
+          return closingIn(SECOND);
+        });
+    turns.settle();
+    latch.resignAsync();
+    turns.pass(MINUTE.multipliedBy(2));
+
+    assertThat(events(TaskFailed.class)).hasSize(1);
+    assertThat(events(TaskStuck.class)).isEmpty();
+  }
+
+  @Test
+  void closingsThatFailADayApartAreNoStreak() {
+    CoordinationClient alone = client("alone");
+    LeaderLatch own = alone.leaderLatch("other");
+    SingletonTask.startComponent(
+        own,
+        MINUTE,
+        _ ->
+            () -> {
+              throw new IOException("no broker");
+            });
+    for (int day = 0; day < FailureStreak.REPORTED_FROM; day++) {
+      turns.pass(DAY);
+      own.resignAsync();
+    }
+
+    assertThat(events(TaskFailed.class)).hasSize(FailureStreak.REPORTED_FROM);
+    assertThat(problems(alone)).isEmpty();
   }
 }

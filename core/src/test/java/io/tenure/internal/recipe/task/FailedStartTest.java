@@ -8,6 +8,8 @@ import io.tenure.LeadershipListener;
 import io.tenure.Lease;
 import io.tenure.SingletonTask;
 import io.tenure.Subscription;
+import java.io.IOException;
+import java.io.InputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -116,5 +118,50 @@ class FailedStartTest extends TaskFixture {
 
     assertThat(starts).hasSize(1);
     assertThat(problems(client)).singleElement().asString().contains("implement resigning()");
+  }
+
+  public static final class Missing {}
+
+  /// Reflection cannot list this listener's methods without the class [Missing].
+  public static final class Opaque implements LeadershipListener {
+    public void use(Missing optional) {}
+
+    @Override
+    public void elected(Lease lease) {
+      throw new IllegalStateException("the broker is down");
+    }
+  }
+
+  /// Defines [Opaque] anew, and cannot find [Missing].
+  private static final class WithoutMissing extends ClassLoader {
+    WithoutMissing() {
+      super(Opaque.class.getClassLoader());
+    }
+
+    LeadershipListener newOpaque() throws IOException, ReflectiveOperationException {
+      try (InputStream file = Opaque.class.getResourceAsStream("FailedStartTest$Opaque.class")) {
+        byte[] code = file.readAllBytes();
+        return defineClass(Opaque.class.getName(), code, 0, code.length)
+            .asSubclass(LeadershipListener.class)
+            .getConstructor()
+            .newInstance();
+      }
+    }
+
+    @Override
+    protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+      if (name.equals(Missing.class.getName())) {
+        throw new ClassNotFoundException(name);
+      }
+      return super.loadClass(name, resolve);
+    }
+  }
+
+  @Test
+  void aListenerWhoseMethodsCannotBeListedCountsAsHavingWork() throws Exception {
+    latch.addListener(new WithoutMissing().newOpaque());
+    latch.start();
+
+    assertThat(problems(client)).singleElement().asString().contains("it resigns");
   }
 }

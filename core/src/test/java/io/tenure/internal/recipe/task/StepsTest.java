@@ -365,4 +365,21 @@ class StepsTest extends TaskFixture {
     }
     return pause;
   }
+
+  @Test
+  void aStepThatALossHasInterruptedInAHandoverIsNotInterruptedAgain() {
+    start(_ -> {
+      try {
+        return take(DAY);
+      } finally {
+        take(Duration.ofSeconds(6));
+      }
+    });
+    latch.resignAsync();
+    turns.pass(SECOND);
+    store.endSessionAt(0);
+    turns.pass(Duration.ofSeconds(6));
+
+    assertThat(log).containsExactly("interrupted at 1000", "finished at 7000");
+  }
 }
