@@ -27,8 +27,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 /// Tests every kind of failure at every call to the store. Calls must be retried, and no entry may
 /// be orphaned.
 abstract class FaultContract extends ContractGroup {
-  private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(250);
-
   /// The timeout for tests that would fail if a busy machine made a request time out.
   private static final Duration LONG_REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
@@ -44,7 +42,7 @@ abstract class FaultContract extends ContractGroup {
   private TestClient withShortTimeout(String candidate) {
     return clients.join(
         candidate,
-        settings -> settings.requestTimeout(REQUEST_TIMEOUT).renewEvery(fixture.renewEvery()));
+        settings -> settings.requestTimeout(shortTimeout()).renewEvery(fixture.renewEvery()));
   }
 
   /// Creates the client into which the test injects a fault for the given call. For `OPEN_SESSION`
@@ -271,7 +269,7 @@ abstract class FaultContract extends ContractGroup {
     // ends such a session, so this client does not get the usual long TTL.
     TestClient a =
         clients.joinWithFrequentRenewals(
-            "a", it -> it.leaseTtl(traits.defaultTtl()).requestTimeout(REQUEST_TIMEOUT));
+            "a", it -> it.leaseTtl(traits.defaultTtl()).requestTimeout(shortTimeout()));
     a.cutOff();
     CompletableFuture<Lease> acquiring = a.lock("x").acquireAsync();
     a.events().await(CoordinationEvent.Retrying.class);
@@ -283,7 +281,7 @@ abstract class FaultContract extends ContractGroup {
   void tryAcquireOnAnUnreachableStoreFailsInsteadOfReturningEmpty() {
     // The store may still open a session after this client has given up on the request. Only expiry
     // ends such a session, so this client gets a short TTL.
-    TestClient a = clients.joinShortLived("a", it -> it.requestTimeout(REQUEST_TIMEOUT));
+    TestClient a = clients.joinShortLived("a", it -> it.requestTimeout(shortTimeout()));
     a.cutOff();
     assertThatExceptionOfType(BackendUnavailableException.class)
         .isThrownBy(() -> a.lock("x").tryAcquire());

@@ -152,7 +152,7 @@ abstract class LockSetContract extends ContractGroup {
 
   @Test
   void entriesWhoseAnswerWasLostAreAllRemovedWhenTheCallerGivesUp() {
-    TestClient a = clients.join("a", settings -> settings.requestTimeout(Duration.ofMillis(250)));
+    TestClient a = clients.join("a", settings -> settings.requestTimeout(shortTimeout()));
     a.faults().each(StoreCall.ENQUEUE).neverAnswer();
     CompletableFuture<Lease> gaveUp = both(a).acquireAsync();
     awaitEntriesInBoth(1);

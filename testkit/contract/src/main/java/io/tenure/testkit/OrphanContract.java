@@ -27,7 +27,7 @@ abstract class OrphanContract extends ContractGroup {
   void anEntryWhoseAnswerWasLostIsRemovedWhenItsCallerGivesUp() throws InterruptedException {
     // Guards against Curator's bug CURATOR-79: the store created an entry, but the answer was lost.
     // The orphaned entry then blocked every client.
-    TestClient a = clients.join("a", settings -> settings.requestTimeout(Duration.ofMillis(250)));
+    TestClient a = clients.join("a", settings -> settings.requestTimeout(shortTimeout()));
     a.faults().each(StoreCall.ENQUEUE).neverAnswer();
     a.faults().next(StoreCall.WITHDRAW).loseAnswer();
     CompletableFuture<Lease> gaveUp = a.lock("x").acquireAsync();
@@ -111,8 +111,7 @@ abstract class OrphanContract extends ContractGroup {
   @DisplayName("Leaks: a client that had faults leaves no thread, key or watch")
   void aClientThatHadFaultsLeavesNothing() throws InterruptedException {
     TestClient a =
-        clients.joinWithFrequentRenewals(
-            "a", settings -> settings.requestTimeout(Duration.ofMillis(250)));
+        clients.joinWithFrequentRenewals("a", settings -> settings.requestTimeout(shortTimeout()));
     TestClient b = clients.joinWithFrequentRenewals("b");
     Lease held = b.lock("x").acquire();
     a.faults().next(StoreCall.ENQUEUE).neverAnswer();
