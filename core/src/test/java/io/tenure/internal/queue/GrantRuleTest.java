@@ -195,4 +195,15 @@ class GrantRuleTest {
         "",
         Optional.empty());
   }
+
+  @Test
+  void theNumberAndTheKindsOfTheEntriesAheadDecideAlike() {
+    for (List<String> ahead : QUEUES) {
+      for (String kind : KINDS) {
+        assertThat(GrantRule.grants(kind, ahead.size(), ahead.stream().distinct()))
+            .as("%s behind %s", kind, ahead)
+            .isEqualTo(holds(with(ahead, kind), ahead.size()));
+      }
+    }
+  }
 }

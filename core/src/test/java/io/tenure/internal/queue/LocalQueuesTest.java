@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.LossPolicy;
 import io.tenure.internal.session.ScriptedStore;
 import io.tenure.spi.QueueName;
+import io.tenure.spi.StoreException;
+import io.tenure.spi.StoreException.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -103,5 +105,29 @@ class LocalQueuesTest {
 
     assertThat(queues.isBusy(contender(QUEUE, "w").terms)).isFalse();
     assertThat(queues.size()).isZero();
+  }
+
+  @Test
+  void aHolderIsAheadUntilItsReleaseBegins() {
+    RecordingListener holder = new RecordingListener();
+    script.inLane(script.contender(Long.MAX_VALUE, LossPolicy.report(), holder)::enter);
+    script.store.enqueued(1, 7);
+    Contender next = enter("w").getFirst();
+    List<Boolean> isAhead = new ArrayList<>();
+    List<StoreException> failures = new ArrayList<>();
+    Runnable look =
+        () -> {
+          isAhead.add(queues.hasCallerAhead(next));
+          queues.removalFailure(next).ifPresent(failures::add);
+        };
+
+    script.inLane(look);
+    holder.lease.release();
+    script.store.fail("remove", Outcome.NOT_DONE);
+    script.inLane(look);
+
+    assertThat(next.isAdmitted()).isFalse();
+    assertThat(isAhead).containsExactly(true, false);
+    assertThat(failures).hasSize(1);
   }
 }
