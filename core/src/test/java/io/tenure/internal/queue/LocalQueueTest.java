@@ -153,4 +153,17 @@ final class LocalQueueTest {
 
     assertThat(queue.front()).hasSize(LocalQueue.MAX_ENTERING);
   }
+
+  @Test
+  void callersThatHaveNotEnteredTheStoreYetCountAgainstASemaphore() {
+    int permits = LocalQueue.MAX_ENTERING + 2;
+    String kind = GrantRule.sharedBy(permits);
+    for (int i = 1; i < permits; i++) {
+      add(kind);
+    }
+    assertThat(queue.blocks(kind)).isFalse();
+
+    add(kind);
+    assertThat(queue.blocks(kind)).isTrue();
+  }
 }
