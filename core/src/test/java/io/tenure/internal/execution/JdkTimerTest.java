@@ -2,30 +2,34 @@ package io.tenure.internal.execution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.tenure.spi.DaemonThread;
 import java.net.URL;
 import java.net.URLClassLoader;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class JdkTimerTest {
-  /// The thread may have been started before this test, but then not by an application either.
+  /// The JDK starts its thread only once, so this test needs a new JVM.
   @Test
   void theThreadDoesNotKeepTheClassLoaderOfAnApplication() throws Exception {
-    CompletableFuture<ClassLoader> kept = new CompletableFuture<>();
-    try (URLClassLoader application = new URLClassLoader(new URL[0])) {
-      Thread first =
-          DaemonThread.of(
-              "application",
-              () -> {
-                JdkTimer.start();
-                CompletableFuture.delayedExecutor(1, TimeUnit.NANOSECONDS, Runnable::run)
-                    .execute(() -> kept.complete(Thread.currentThread().getContextClassLoader()));
-              });
-      first.setContextClassLoader(application);
-      first.start();
-      assertThat(kept.get()).isNotSameAs(application);
+    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+    String classPath = System.getProperty("java.class.path");
+    Process jvm = new ProcessBuilder(java, "-cp", classPath, Application.class.getName()).start();
+
+    assertThat(jvm.inputReader().readAllLines()).endsWith("kept: false");
+  }
+
+  static final class Application {
+    static void main() throws Exception {
+      CompletableFuture<ClassLoader> kept = new CompletableFuture<>();
+      try (URLClassLoader own = new URLClassLoader(new URL[0])) {
+        Thread.currentThread().setContextClassLoader(own);
+        JdkTimer.start();
+        CompletableFuture.delayedExecutor(1, TimeUnit.NANOSECONDS, Runnable::run)
+            .execute(() -> kept.complete(Thread.currentThread().getContextClassLoader()));
+        IO.println("kept: " + own.equals(kept.get()));
+      }
     }
   }
 }
