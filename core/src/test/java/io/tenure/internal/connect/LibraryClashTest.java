@@ -22,4 +22,12 @@ class LibraryClashTest {
         .endsWith(NettyVersions.REMEDY)
         .doesNotContain("netty-handler");
   }
+
+  @Test
+  void anOldProtobufNeedsANewerOne() {
+    assertThat(
+            LibraryClash.describe(
+                new NoClassDefFoundError("com/google/protobuf/MapFieldReflectionAccessor")))
+        .contains("Declare com.google.protobuf:protobuf-java");
+  }
 }

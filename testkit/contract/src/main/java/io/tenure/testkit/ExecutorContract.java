@@ -9,7 +9,6 @@ import io.tenure.LeaderLatch;
 import io.tenure.LeadershipListener;
 import io.tenure.Lease;
 import io.tenure.LossReason;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -211,21 +210,20 @@ abstract class ExecutorContract extends ContractGroup {
 
   @Test
   void aListenerMayCloseItsLatch() throws InterruptedException {
-    Duration bound = Duration.ofMillis(200);
-    TestClient a = clients.join("a", settings -> settings.requestTimeout(bound));
-    LeaderLatch latch = a.latch("e").drainWithin(bound);
-    CountDownLatch closed = new CountDownLatch(1);
+    // A close that waited for its own caller would take the drain time, and so outlast the test.
+    LeaderLatch latch = clients.join("a").latch("e").drainWithin(Eventually.BOUND.multipliedBy(2));
+    CompletableFuture<Lease> closed = new CompletableFuture<>();
     latch.addListener(
         new LeadershipListener() {
           @Override
           public void released(Lease lease) {
             latch.close();
-            closed.countDown();
+            closed.complete(lease);
           }
         });
     latch.start().await();
     latch.resignAsync();
-    closed.await();
+    assertThat(answer(closed).isHeld()).isFalse();
     awaitEntries(electionQueue("e"), 0);
   }
 }
