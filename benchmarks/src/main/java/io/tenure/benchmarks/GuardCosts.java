@@ -28,8 +28,8 @@ public final class GuardCosts {
         Runtime.getRuntime().availableProcessors(), before, load(), table);
   }
 
-  /// Runs the benchmarks and returns the table. With the default options, all benchmarks together
-  /// take ten minutes.
+  /// Runs the benchmarks and returns the table. With the default options, each row takes half a
+  /// minute.
   static String table(Options chosen) throws RunnerException {
     OptionsBuilder options = new OptionsBuilder();
     options.parent(chosen);

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /// An external node that an environment variable names cannot be controlled. The methods that would
 /// change it throw [UnsupportedOperationException], and `close()` does not stop it.
 public final class StoreServer implements AutoCloseable {
+  /// A first start also creates the server's data, which takes MySQL a minute on a busy machine.
+  private static final Duration START_BOUND = Duration.ofMinutes(5);
+
   private static final int CONNECT_MILLIS = 1_000;
   private static final int LOG_TAIL_CHARS = 4_000;
 
@@ -215,7 +219,8 @@ public final class StoreServer implements AutoCloseable {
 
   /// Waits until the node serves its clients: it has a leader and reports itself healthy.
   ///
-  /// @throws IllegalStateException if it ends or takes a minute; the message has the end of its log
+  /// @throws IllegalStateException if it ends or takes five minutes; the message has the end of its
+  ///   log
   public void awaitReady() {
     await(() -> type.isReady(statusAddress, options) && isReachable() && fetchVersionOnce());
   }
@@ -223,7 +228,7 @@ public final class StoreServer implements AutoCloseable {
   /// Waits for a step of the node's start, and fails as [#awaitReady] does.
   void await(Poll.Condition step) {
     Poll.holds(
-        Poll.BOUND,
+        START_BOUND,
         () -> this + " did not begin to serve; the end of its log:\n" + lastOutput(),
         () -> {
           if (!runtime.isRunning()) {
