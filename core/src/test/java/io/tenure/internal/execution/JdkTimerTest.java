@@ -23,9 +23,10 @@ class JdkTimerTest {
   static final class Application {
     static void main() throws Exception {
       CompletableFuture<ClassLoader> kept = new CompletableFuture<>();
-      try (URLClassLoader own = new URLClassLoader(new URL[0])) {
+      URL[] tenure = {JdkTimer.class.getProtectionDomain().getCodeSource().getLocation()};
+      try (URLClassLoader own = new URLClassLoader(tenure, ClassLoader.getPlatformClassLoader())) {
         Thread.currentThread().setContextClassLoader(own);
-        JdkTimer.start();
+        own.loadClass(JdkTimer.class.getName()).getMethod("start").invoke(null);
         CompletableFuture.delayedExecutor(1, TimeUnit.NANOSECONDS, Runnable::run)
             .execute(() -> kept.complete(Thread.currentThread().getContextClassLoader()));
         IO.println("kept: " + own.equals(kept.get()));
