@@ -24,20 +24,19 @@ final class AcquireProbe {
   record Answer(Duration toAny, Duration toFirst) {}
 
   /// Requests a different free lock every 100 ms until a lock is granted, and then waits for the
-  /// remaining requests.
+  /// remaining requests. It releases the locks only then, so that no release delays a request.
   ///
   /// @throws DrillFailure if that takes longer than the timeout, or the store refuses
   static Answer since(long startNanos, CoordinationClient client, Duration patience)
       throws InterruptedException {
     long deadline = startNanos + patience.toNanos();
+    List<CompletableFuture<Lease>> leases = new ArrayList<>();
     List<CompletableFuture<Duration>> asked = new ArrayList<>();
     CompletableFuture<Object> any = new CompletableFuture<>();
     while (!any.isDone() && System.nanoTime() < deadline) {
-      asked.add(
-          client
-              .lock("after/" + asked.size())
-              .acquireAsync()
-              .thenApply((Lease _) -> Duration.ofNanos(System.nanoTime() - startNanos)));
+      CompletableFuture<Lease> lease = client.lock("after/" + asked.size()).acquireAsync();
+      leases.add(lease);
+      asked.add(lease.thenApply(_ -> Duration.ofNanos(System.nanoTime() - startNanos)));
       any = CompletableFuture.anyOf(asked.toArray(CompletableFuture<?>[]::new));
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     }
@@ -46,6 +45,7 @@ final class AcquireProbe {
       // The probe waits for all requests, so that no request is pending when the client is closed.
       CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
           .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+      leases.forEach(lease -> lease.join().releaseAsync());
       return new Answer(toAny, asked.getFirst().join());
     } catch (TimeoutException | ExecutionException e) {
       throw new DrillFailure("a free name could not be acquired within " + patience, e);
