@@ -143,6 +143,20 @@ abstract class GuardedDatabaseGroup extends DatabaseGroup {
     assertThat(database.ledger(ACCOUNT)).containsExactly(6L);
   }
 
+  @Test
+  void admitsEveryNameOfALeaseAgain() throws SQLException {
+    GuardedDatabase.Work<SQLException> work =
+        tx -> {
+          connection.rollback();
+          database.commitAdmitted("a", 6);
+          write(tx, "a", 5);
+        };
+
+    assertThatThrownBy(() -> guarded.run(new TestLease("a\tb", 5), work))
+        .isInstanceOf(StaleTokenException.class);
+    assertThat(database.ledger("a")).containsExactly(6L);
+  }
+
   @ParameterizedTest
   @CsvSource({
     "08006, true",

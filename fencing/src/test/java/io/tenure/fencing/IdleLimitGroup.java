@@ -84,6 +84,24 @@ abstract class IdleLimitGroup extends DatabaseGroup {
         .hasStackTraceContaining("withIdleLimit");
   }
 
+  @Test
+  void isNotBlamedForAConnectionThatBreaksSooner() throws SQLException {
+    try (Connection connection = database.connect()) {
+      var guarded =
+          GuardedDatabase.using(new SingleConnectionDataSource(connection, true))
+              .withIdleLimit(Duration.ofDays(1));
+      GuardedDatabase.Work<SQLException> work =
+          tx -> {
+            connection.abort(Runnable::run);
+            write(tx, ACCOUNT, 5);
+          };
+
+      assertThatThrownBy(() -> guarded.run(lease, work))
+          .isInstanceOf(SQLException.class)
+          .hasMessageNotContaining("withIdleLimit");
+    }
+  }
+
   private Throwable failureAfterIdling(GuardedDatabase.Work<SQLException> rest)
       throws SQLException {
     database.commitAdmitted(ACCOUNT, 4);

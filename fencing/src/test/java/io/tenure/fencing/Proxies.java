@@ -5,6 +5,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 
 /// Proxies of JDBC's interfaces, for tests that observe a connection or make it fail.
@@ -30,6 +31,25 @@ final class Proxies {
           }
           return call(real, method, arguments);
         });
+  }
+
+  /// Returns a view in which one method of the metadata gives another answer.
+  static Connection reporting(Connection real, String method, String answer) {
+    return of(
+        Connection.class,
+        (_, called, arguments) -> {
+          Object result = call(real, called, arguments);
+          return result instanceof DatabaseMetaData metaData
+              ? answering(DatabaseMetaData.class, metaData, method, answer)
+              : result;
+        });
+  }
+
+  private static <T> T answering(Class<T> type, T real, String name, Object answer) {
+    return of(
+        type,
+        (_, method, arguments) ->
+            method.getName().equals(name) ? answer : call(real, method, arguments));
   }
 
   /// Calls the real object, and throws its original exception.

@@ -54,6 +54,19 @@ abstract class RoundsGroup extends TakeoverGroup {
   }
 
   @Test
+  void theRoundsGoOnWhileTheTimeoutsLeaveTime() throws Exception {
+    Connection slow = holder(OLDER, PATIENT);
+    Connection next = begin();
+    execute(next, "SET lock_timeout = '1h'");
+    next.setNetworkTimeout(Runnable::run, (int) PATIENT.toMillis());
+
+    Waiter waiter = new Waiter(next, NEWER).awaitSearches(3);
+
+    commitAlive(slow);
+    waiter.awaitAdmission();
+  }
+
+  @Test
   void theWorkKeepsItsLockTimeoutAfterARound() throws SQLException {
     holder(OLDER, SILENT);
     Connection next = begin();

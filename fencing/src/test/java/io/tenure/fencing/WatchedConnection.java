@@ -4,7 +4,6 @@ import static io.tenure.fencing.Proxies.call;
 
 import java.lang.reflect.Method;
 import java.sql.Connection;
-import java.sql.DatabaseMetaData;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -34,19 +33,7 @@ final class WatchedConnection {
 
   /// A connection that reports another product name.
   static Connection called(String product, Connection target) {
-    return Proxies.of(
-        Connection.class,
-        (_, method, arguments) -> {
-          Object result = call(target, method, arguments);
-          return result instanceof DatabaseMetaData metaData
-              ? Proxies.of(
-                  DatabaseMetaData.class,
-                  (_, called, values) ->
-                      called.getName().equals("getDatabaseProductName")
-                          ? product
-                          : call(metaData, called, values))
-              : result;
-        });
+    return Proxies.reporting(target, "getDatabaseProductName", product);
   }
 
   private Object onConnection(Object self, Method method, Object[] arguments) throws Throwable {
