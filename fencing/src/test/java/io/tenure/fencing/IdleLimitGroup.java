@@ -89,7 +89,7 @@ abstract class IdleLimitGroup extends DatabaseGroup {
     try (Connection connection = database.connect()) {
       var guarded =
           GuardedDatabase.using(new SingleConnectionDataSource(connection, true))
-              .withIdleLimit(Duration.ofDays(1));
+              .withIdleLimit(Duration.ofMinutes(5));
       GuardedDatabase.Work<SQLException> work =
           tx -> {
             connection.abort(Runnable::run);
