@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /// Runs all benchmarks of locks that the manual publishes, in one JVM. The first one on each store
-/// warms up for two minutes, and the later ones find most of their code compiled. Any arguments
-/// replace those of each benchmark, as in `--rounds=1`.
+/// warms up for one or two minutes, and the later ones find most of their code compiled. Any
+/// arguments replace those of each benchmark, as in `--rounds=1`.
 public final class AllComparisons {
   private static final String THREE = "postgresql,mariadb,redis";
   private static final String FIVE = THREE + ",etcd,zookeeper";
