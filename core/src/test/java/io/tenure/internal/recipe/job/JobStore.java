@@ -43,10 +43,10 @@ public final class JobStore implements Backend, StoreConnection, DataLossReports
   final Map<String, Versioned> cells = new TreeMap<>();
 
   /// Selects the keys whose writes fail.
-  Predicate<String> isUnwritable = _ -> false;
+  public Predicate<String> isUnwritable = _ -> false;
 
   /// Selects the keys whose reads fail. It is asked once for each read.
-  Predicate<String> isUnreadable = _ -> false;
+  public Predicate<String> isUnreadable = _ -> false;
 
   Runnable beforeNextWrite = () -> {};
 
@@ -54,13 +54,13 @@ public final class JobStore implements Backend, StoreConnection, DataLossReports
   Executor answersOfReads = Runnable::run;
 
   /// Whether sessions cannot be opened, and cells cannot be read.
-  boolean isDown;
+  public boolean isDown;
 
   /// Whether an operator's attempt to wake the leader fails.
   boolean losesWakes;
 
   /// The number of reads and writes of cells.
-  int requests;
+  public int requests;
 
   /// The number of reads and changes of the entries' payloads.
   public int queueRequests;

@@ -1,16 +1,16 @@
 package io.tenure.testkit.sim;
 
+import static io.tenure.testkit.sim.ServiceNetwork.PATIENCE;
+
 import io.tenure.LeaderLatch;
 import io.tenure.LeaderService;
 import io.tenure.Lease;
-import io.tenure.NoLeaderException;
 import io.tenure.OutcomeUnknownException;
 import io.tenure.fencing.InMemoryFencingGuard;
+import io.tenure.testkit.sim.ServiceNetwork.Request;
+import io.tenure.testkit.sim.ServiceNetwork.Server;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -23,18 +23,12 @@ final class ServiceProgram implements Consumer<Simulation> {
   private static final Duration TIME_LIMIT = Duration.ofSeconds(3);
   private static final Duration DRAIN = Duration.ofSeconds(3);
   private static final Duration DATABASE_TIMEOUT = Duration.ofSeconds(1);
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
-
-  /// Each hop needs a later term, and a call lives through only a few of those.
-  private static final int MOST_HOPS = 8;
 
   private final InMemoryFencingGuard guard = new InMemoryFencingGuard();
-  private final Map<String, Server> servers = new HashMap<>();
+  private final ServiceNetwork network = new ServiceNetwork();
   private long stored;
   private boolean isCalm;
   private boolean wasServedWhenCalm;
-
-  private record Server(Replica replica, LeaderService<Counter> service) {}
 
   private static final class Counter implements AutoCloseable {
     long value;
@@ -60,8 +54,7 @@ final class ServiceProgram implements Consumer<Simulation> {
   }
 
   private void start(Replica replica) {
-    // A restarted process has its predecessor's address.
-    String address = replica.name().split("\\.", -1)[0];
+    String address = ServiceNetwork.addressOf(replica);
     LeaderLatch latch = replica.client().leaderLatch(NAME).drainWithin(DRAIN);
     LeaderService<Counter> service =
         LeaderService.start(latch, address, TIME_LIMIT, lease -> open(replica, lease));
@@ -73,14 +66,26 @@ final class ServiceProgram implements Consumer<Simulation> {
           replica.simulation().sometimes("steps of a service");
           return Duration.ofMinutes(1);
         });
-    Server server = new Server(replica, service);
-    servers.put(address, server);
+    Server server =
+        network.listen(
+            replica,
+            (request, forward) ->
+                service.route(
+                    PATIENCE,
+                    (lease, counter) -> {
+                      serve(replica, request, lease, counter);
+                      service.wake();
+                      return true;
+                    },
+                    forward));
     replica.start(() -> {
       while (!replica.isEnding() && !wasServedWhenCalm) {
-        answer(server, 0);
+        network.send(server, NAME);
         replica.sleep(Duration.ofMillis(replica.random().nextInt(3_000)));
         if (!isCalm && replica.random().nextInt(20) == 0) {
           latch.resignAsync();
+        } else if (!isCalm && replica.random().nextInt(20) == 0) {
+          latch.resign();
         }
       }
       return null;
@@ -104,47 +109,14 @@ final class ServiceProgram implements Consumer<Simulation> {
     return counter;
   }
 
-  /// Handles a request in one replica, and returns whether a leader has answered it.
-  private boolean answer(Server server, int hops) throws Exception {
-    Simulation sim = server.replica().simulation();
-    sim.require("no call circles", hops < MOST_HOPS, "one has reached " + server.replica().name());
-    try {
-      return server
-          .service()
-          .route(
-              PATIENCE,
-              (lease, counter) -> serve(server, lease, counter),
-              address -> forward(server, servers.get(address), hops));
-    } catch (NoLeaderException _) {
-      sim.sometimes("calls without a leader");
-    } catch (OutcomeUnknownException _) {
-      sim.sometimes("unknown writes");
-    } catch (TimeoutException _) {
-      sim.sometimes("forwards without an answer");
-    }
-    return false;
-  }
-
-  private boolean forward(Server from, Server leader, int hops) throws Exception {
-    Simulation sim = from.replica().simulation();
-    sim.require("no replica forwards to itself", !leader.equals(from), from.replica().name());
-    if (leader.replica().isEnding()) {
-      throw new ConnectException();
-    }
-    sim.sometimes(hops == 0 ? "calls forwarded" : "calls forwarded again");
-    CompletableFuture<Boolean> reply = new CompletableFuture<>();
-    leader.replica().start(() -> reply.complete(answer(leader, hops + 1)));
-    return from.replica().await(reply, PATIENCE.plus(DATABASE_TIMEOUT));
-  }
-
-  private boolean serve(Server server, Lease lease, Counter counter) throws InterruptedException {
+  private void serve(Replica replica, Request request, Lease lease, Counter counter)
+      throws InterruptedException {
+    request.runsIn(replica);
     if (!counter.isWriting) {
-      increment(server.replica(), lease, counter);
+      increment(replica, lease, counter);
       wasServedWhenCalm |= isCalm;
     }
-    requireOpen(server.replica(), lease, counter);
-    server.service().wake();
-    return true;
+    requireOpen(replica, lease, counter);
   }
 
   private void increment(Replica replica, Lease lease, Counter counter)
