@@ -122,7 +122,16 @@ enum Program {
       "unknown writes",
       "calls forwarded",
       "calls forwarded again",
-      "calls without a leader");
+      "calls without a leader",
+      "forwards that are applied and then refused"),
+  SHARDED_SERVICE(
+      1,
+      ShardedServiceProgram::new,
+      "guarded writes",
+      "openings that throw",
+      "changes of the division",
+      "calls forwarded",
+      "calls forwarded again");
 
   private static final int FEWEST = 200;
   private static final Duration SHORT = Duration.ofSeconds(20);
