@@ -32,7 +32,8 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/// The guards of SQL databases with the lease of a service. The failures of the driver are imitated.
+/// The guards of SQL databases with the lease of a service. The failures of the driver are
+/// imitated.
 class ServiceCommitsTest {
   private static final Duration LONG = Duration.ofMinutes(10);
 

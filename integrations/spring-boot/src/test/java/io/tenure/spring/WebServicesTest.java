@@ -227,14 +227,12 @@ class WebServicesTest {
   void theClientsThreadsGetTheClassLoaderOfTheBeans() throws Exception {
     try (var ofTomcat = new URLClassLoader(new URL[0], getClass().getClassLoader())) {
       new ApplicationContextRunner(() ->
-              new AnnotationConfigApplicationContext() {
-                @Override
-                public ClassLoader getClassLoader() {
-                  return getBeanFactory().isConfigurationFrozen()
-                      ? ofTomcat
-                      : super.getClassLoader();
-                }
-              })
+          new AnnotationConfigApplicationContext() {
+            @Override
+            public ClassLoader getClassLoader() {
+              return getBeanFactory().isConfigurationFrozen() ? ofTomcat : super.getClassLoader();
+            }
+          })
           .withConfiguration(AutoConfigurations.of(TenureAutoConfiguration.class))
           .withPropertyValues("tenure.store=memory:", "tenure.lease-ttl=10m")
           .run(context -> {
@@ -242,7 +240,10 @@ class WebServicesTest {
             LeaderLatch latch = context.getBean(CoordinationClient.class).leaderLatch("seats");
             context
                 .getBean(WebServices.class)
-                .serve(latch, LONG, _ -> seen.complete(Thread.currentThread().getContextClassLoader()));
+                .serve(
+                    latch,
+                    LONG,
+                    _ -> seen.complete(Thread.currentThread().getContextClassLoader()));
 
             assertThat(seen.get()).isSameAs(context.getBeanFactory().getBeanClassLoader());
           });

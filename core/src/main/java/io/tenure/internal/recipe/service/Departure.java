@@ -86,8 +86,10 @@ final class Departure implements ClientResource {
       context.outage.whenWaitedOut(handedOver, () -> handedOver.complete(null));
       CompletableFuture<Void> replaced = new CompletableFuture<>();
       replaced.thenRun(this::passOnLateForwards);
-      leave.get().thenRun(() ->
-          directions.completeWhen(replaced, () -> directions.isAllAway() || isAlone()));
+      leave
+          .get()
+          .thenRun(
+              () -> directions.completeWhen(replaced, () -> directions.isAllAway() || isAlone()));
     }
     return handedOver;
   }

@@ -46,7 +46,8 @@ public final class DividedService<S extends @Nullable Object> extends RoutedServ
       throw new IllegalArgumentException(
           "a service must have 1 to " + MAX_SHARDS + " shards, not " + shards);
     }
-    var service = new DividedService<S>(latch, shards, timeLimit, requireNonNull(opening, "opening"));
+    var service =
+        new DividedService<S>(latch, shards, timeLimit, requireNonNull(opening, "opening"));
     service.start(address);
     return service;
   }

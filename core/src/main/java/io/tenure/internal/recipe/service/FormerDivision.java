@@ -10,8 +10,8 @@ import io.tenure.Lease;
 import io.tenure.Versioned;
 import io.tenure.internal.concurrent.Backoff;
 import io.tenure.internal.execution.Names;
-import io.tenure.internal.queue.ServiceLeases;
 import io.tenure.internal.queue.QueueContext;
+import io.tenure.internal.queue.ServiceLeases;
 import io.tenure.internal.recipe.cell.StoreCells;
 import io.tenure.internal.recipe.election.QueueElection;
 import io.tenure.internal.recipe.election.QueuedLatch;
@@ -60,7 +60,8 @@ final class FormerDivision {
       throw new IllegalArgumentException(
           "the name of a sharded service may have at most %d bytes of UTF-8, but has %d"
               .formatted(
-                  Names.MAX_BYTES - ShardedTask.COUNT.length() - 1, service.getBytes(UTF_8).length));
+                  Names.MAX_BYTES - ShardedTask.COUNT.length() - 1,
+                  service.getBytes(UTF_8).length));
     }
   }
 

@@ -55,7 +55,8 @@ record ServiceEntry(
     Map<Integer, FencingToken> tokens = new HashMap<>();
     try {
       for (MatchResult shard : SHARD.matcher(list).results().toList()) {
-        tokens.put(Integer.valueOf(shard.group(1)), FencingToken.of(Long.parseLong(shard.group(2))));
+        tokens.put(
+            Integer.valueOf(shard.group(1)), FencingToken.of(Long.parseLong(shard.group(2))));
       }
       return tokens;
     } catch (IllegalArgumentException _) {

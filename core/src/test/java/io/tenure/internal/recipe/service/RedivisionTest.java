@@ -194,7 +194,8 @@ class RedivisionTest extends ShardsFixture {
   }
 
   private void write(String text) throws InterruptedException {
-    var _ = client("operator").cells().compareAndSwap(CELL, Expected.absent(), text.getBytes(UTF_8));
+    var _ =
+        client("operator").cells().compareAndSwap(CELL, Expected.absent(), text.getBytes(UTF_8));
   }
 
   @Test
@@ -216,12 +217,13 @@ class RedivisionTest extends ShardsFixture {
   }
 
   @Test
-  void oneLeadersReplicaWaitsWhileADeadOwnerIsListedAtItsAddress() {
-    startShards("one", 2);
+  void noCallCirclesBetweenShardsAndOneLeadersReplicaAtADeadOwnersAddress() {
+    Owner one = startShards("one", 2);
     startShards("two", 2);
     Replica restarted = start("two");
 
     assertThatThrownBy(() -> restarted.ask(SECOND)).hasMessageContaining("a dead owner of shards");
+    assertThat(one.map()).containsExactly("here", "-");
   }
 
   @Test

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Which failed forwards are repeated, and what the health says about a leader that is out of reach.
+/// Which failed forwards are repeated, and what the health says about a leader that is out of
+/// reach.
 class RepeatedForwardTest extends ServiceFixture {
   private static final int ALWAYS = Integer.MAX_VALUE;
 

@@ -58,7 +58,8 @@ class ShardedServiceTest extends ShardsFixture {
     turns.settle();
     assertThat(store.queueRequests).isEqualTo(requests);
     assertThat(metadataAt(1))
-        .containsEntry("tenure.served", "2-%s.3-%s".formatted(two.lease(2).token(), two.lease(3).token()));
+        .containsEntry(
+            "tenure.served", "2-%s.3-%s".formatted(two.lease(2).token(), two.lease(3).token()));
   }
 
   @Test

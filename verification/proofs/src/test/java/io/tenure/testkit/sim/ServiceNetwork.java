@@ -6,7 +6,9 @@ import io.tenure.OutcomeUnknownException;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 
@@ -20,6 +22,7 @@ final class ServiceNetwork {
   private static final int MAX_HOPS = 8;
 
   private final Map<String, Server> servers = new HashMap<>();
+  private final Set<String> haveRefused = new HashSet<>();
 
   /// Passes a request to a replica's `route`.
   interface Handler {
@@ -38,7 +41,9 @@ final class ServiceNetwork {
     }
 
     void runsIn(Replica replica) {
-      replica.simulation().require("no call runs twice", !hasRun, replica.name() + " runs one again");
+      replica
+          .simulation()
+          .require("no call runs twice", !hasRun, replica.name() + " runs one again");
       hasRun = true;
     }
   }
@@ -64,7 +69,7 @@ final class ServiceNetwork {
     Simulation sim = server.replica().simulation();
     sim.require("no call circles", hops < MAX_HOPS, "one has reached " + server.replica().name());
     try {
-      return server.handler().route(request, to -> forward(server, servers.get(to), request, hops));
+      return server.handler().route(request, address -> forward(server, address, request, hops));
     } catch (NoLeaderException _) {
       sim.sometimes("calls without a leader");
     } catch (OutcomeUnknownException _) {
@@ -77,29 +82,30 @@ final class ServiceNetwork {
     return false;
   }
 
-  private boolean forward(Server from, Server leader, Request request, int hops) throws Exception {
+  private boolean forward(Server from, String address, Request request, int hops) throws Exception {
+    Server leader = servers.get(address);
     Simulation sim = from.replica().simulation();
     sim.require("no replica forwards to itself", !leader.equals(from), from.replica().name());
     if (leader.replica().isEnding()) {
-      throw new ConnectException();
+      throw refusal(address);
     }
     sim.sometimes(hops == 0 ? "calls forwarded" : "calls forwarded again");
     CompletableFuture<Boolean> reply = new CompletableFuture<>();
     leader.replica().start(() -> reply.complete(answer(leader, request, hops + 1)));
-    try {
-      boolean answer = from.replica().await(reply, FORWARD_TIMEOUT);
-      if (!leader.replica().isEnding()) {
-        return answer;
-      }
-    } catch (TimeoutException e) {
-      if (!leader.replica().isEnding()) {
-        throw e;
-      }
-    }
-    // The server has stopped before its answer was out, and has refused the second attempt.
-    if (request.hasRun) {
+    boolean answer = from.replica().await(reply, FORWARD_TIMEOUT);
+    if (request.hasRun
+        && !haveRefused.contains(address)
+        && from.replica().random().nextInt(100) == 0) {
+      // The connection has broken before the answer was out, and the second attempt was refused.
+      // Tenure cannot notice that if the same server has refused the forward before.
       sim.sometimes("forwards that are applied and then refused");
+      throw refusal(address);
     }
-    throw new ConnectException();
+    return answer;
+  }
+
+  private ConnectException refusal(String address) {
+    haveRefused.add(address);
+    return new ConnectException();
   }
 }

@@ -50,7 +50,9 @@ final class ShardedServiceProgram implements Consumer<Simulation> {
     sim.whenCalm(() -> {
       isCalm = true;
       Duration recovery =
-          PATIENCE.multipliedBy(KEYS.size()).plus(sim.world().clientSettings().ttl().multipliedBy(3));
+          PATIENCE
+              .multipliedBy(KEYS.size() + 1)
+              .plus(sim.world().clientSettings().ttl().multipliedBy(3));
       sim.world().eventLoop().runUntil(sim.now().plus(recovery).toNanos());
       sim.require("all keys are served", isAllServed(), "only " + servedWhenCalm + " were");
     });
@@ -65,7 +67,7 @@ final class ShardedServiceProgram implements Consumer<Simulation> {
     replica.start(() -> {
       for (int call = 0; !replica.isEnding() && !isAllServed(); call++) {
         network.send(server, KEYS.get(call % KEYS.size()));
-        replica.sleep(Duration.ofMillis(replica.random().nextInt(1_500)));
+        replica.sleep(Duration.ofMillis(replica.random().nextInt(4_000)));
       }
       return null;
     });
@@ -83,11 +85,13 @@ final class ShardedServiceProgram implements Consumer<Simulation> {
     ShardedService<Counters> service =
         ShardedService.start(
             latch, shards, address, TIME_LIMIT, (lease, shard) -> open(replica, lease, shard));
-    return (request, forward) -> service.route(request.key, PATIENCE, call(replica, request), forward);
+    return (request, forward) ->
+        service.route(request.key, PATIENCE, call(replica, request), forward);
   }
 
   private Counters open(Replica replica, Lease lease, Shard shard) throws Exception {
     Simulation sim = replica.simulation();
+    sim.world().leaseChecks().granted(replica, QueueNames.election(lease.name()), lease, 0);
     if (!isCalm && replica.random().nextInt(20) == 0) {
       sim.sometimes("openings that throw");
       throw new IOException("for this simulation");

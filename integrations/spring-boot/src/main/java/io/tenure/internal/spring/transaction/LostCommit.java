@@ -13,9 +13,9 @@ import java.util.function.IntPredicate;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/// Tells a service if the commit of a guarded transaction gets no clear answer. Spring does
-/// not show a synchronization the exception, so each kind of transaction needs other evidence. Only
-/// the transaction's thread uses it.
+/// Tells a service if the commit of a guarded transaction gets no clear answer. Spring does not
+/// show a synchronization the exception, so each kind of transaction needs other evidence. Only the
+/// transaction's thread uses it.
 public final class LostCommit implements TransactionSynchronization {
   private final Lease lease;
 
@@ -36,8 +36,8 @@ public final class LostCommit implements TransactionSynchronization {
     }
   }
 
-  /// Watches the current local transaction. Spring's status says nothing there: with JDBC, a refused
-  /// commit is unknown, and with JPA, one that was cut off counts as rolled back.
+  /// Watches the current local transaction. Spring's status says nothing there: with JDBC, a
+  /// refused commit is unknown, and with JPA, one that was cut off counts as rolled back.
   static void watch(Lease lease, Connection tx) {
     if (ServiceLeases.areCommitsWatched(lease)) {
       Connection physical = physical(tx);
@@ -106,7 +106,8 @@ public final class LostCommit implements TransactionSynchronization {
   @Override
   public void afterCompletion(int status) {
     if (hasBegunCommit && status != STATUS_COMMITTED && isUnclear.test(status)) {
-      ServiceLeases.commitLost(lease, new OutcomeUnknownException("a guarded commit got no clear answer"));
+      ServiceLeases.commitLost(
+          lease, new OutcomeUnknownException("a guarded commit got no clear answer"));
     }
   }
 }
