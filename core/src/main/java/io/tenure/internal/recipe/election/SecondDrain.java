@@ -19,6 +19,7 @@ public final class SecondDrain implements Reprieve {
   private final long waitNanos;
   private final BooleanSupplier isCalledByWork;
   private final BooleanSupplier isShuttingDown;
+  private final CompletableFuture<Void> over = new CompletableFuture<>();
   private Scheduler.Cancellable timer = () -> {};
   private boolean isRunning;
 
@@ -60,6 +61,11 @@ public final class SecondDrain implements Reprieve {
         });
   }
 
+  /// Runs an action on the lane when the wait has ended for any reason, and after the loss policy.
+  void whenOver(Runnable action) {
+    over.thenRun(() -> context.lane.execute(action));
+  }
+
   private void timeOut() {
     if (!isRunning) {
       return;
@@ -76,6 +82,7 @@ public final class SecondDrain implements Reprieve {
     boolean wasRunning = isRunning;
     isRunning = false;
     timer.cancel();
+    over.complete(null);
     return wasRunning;
   }
 
