@@ -28,6 +28,7 @@ import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
@@ -295,10 +296,53 @@ class LockNamesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"#id", "'accounts/' + #id", "accounts/{id}", "a/#p0/#{#id}", "#root.args"})
+  @ValueSource(strings = {"#id", "'accounts/' + #id", "accounts/{id}", "a/#p0", "#root.args"})
   void theSpellingsOfOtherAnnotationsAreRefused(String name) {
     assertThatThrownBy(() -> template(name)).hasMessageContainingAll("plain text", "write #{#");
+  }
+
+  private LockNames ofTenant(String... texts) {
+    Method method =
+        ReflectionUtils.findMethod(getClass(), "lockedInTenant", Object.class, Object.class);
+    return new LockNames(method, List.of(texts), beans, warnings::add);
+  }
+
+  void lockedInTenant(Object tenant, Object id) {}
+
+  @ParameterizedTest
+  @CsvSource({
+    "lock:{id}:#{#id}, lock:{id}:7",
+    "#{#id.intValue()}/#id, 7/#id",
+    "{id}:#{#p1}, {id}:7",
+    "{p1}:#{#id}, {p1}:7",
+    "#id.#{#a1 + 1}, #id.8",
+    "#id[#{#id}], #id[7]",
+    "{tenant}.{id}.#{#tenant + #id}, {tenant}.{id}.acme7"
+  })
+  void theBareNameOfAParameterThatTheNameUsesIsALabel(String template, String name) {
+    assertThat(ofTenant(template).evaluate(this, new Object[] {"acme", 7}, () -> 16))
+        .containsExactly(name);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "tenants/#tenant/orders/#{#id}",
+        "tenants/#{#p0}/orders/{id}",
+        "{id}/{tenant}/#{#id}",
+        "#id.from/#{#id.to}",
+        "{id.from}/#{#id.to}",
+        "#id?.from/#{#id.to}",
+        "#id[0]/#{#id[1]}",
+        "#root/#{#id}"
+      })
+  void aSlipBesideAnExpressionIsRefused(String name) {
+    assertThatThrownBy(() -> ofTenant(name)).hasMessageContaining("plain text");
+  }
+
+  @Test
+  void anExpressionInAnotherNameMakesNoLabel() {
+    assertThatThrownBy(() -> ofTenant("a/#{#id}", "b/{id}")).hasMessageContaining("'b/{id}'");
   }
 
   @ParameterizedTest
