@@ -81,6 +81,17 @@ public record StatusRecord(
         .filter(run -> !run.error().equals(Optional.of(CANCELLED)));
   }
 
+  /// Returns how long the latest failed attempt of a run took, or zero if this record lacks it.
+  ///
+  /// @param run the run, whose starts include the attempt that begins. A first attempt follows no
+  ///   failure, even if an earlier manual run had the same due time
+  public Duration failedAfter(OpenRun run) {
+    return lastFailure
+        .filter(failure -> run.starts() > 1 && run.is(failure))
+        .map(JobRun::duration)
+        .orElse(Duration.ZERO);
+  }
+
   public StatusRecord dueAt(Instant next) {
     Optional<Instant> due = Optional.of(next).filter(Instant.MAX::isAfter);
     return new StatusRecord(lastRun, success, lastFailure, due, phase, keys, standstill);
