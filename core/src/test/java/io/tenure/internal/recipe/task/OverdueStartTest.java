@@ -173,6 +173,17 @@ class OverdueStartTest extends TaskFixture {
   }
 
   @Test
+  void aLaterTermOfTheSameReplicaDoesNotSpareIt() {
+    lead();
+
+    store.endSessionAt(0);
+    passMinutes(30);
+
+    assertThat(latch.isLeader()).isTrue();
+    assertThat(log).containsExactly("interrupted at 10", "lost at 10");
+  }
+
+  @Test
   void aCallThatBeginsAfterItsTermGetsItsOwnTime() {
     lead();
     store.endSessionAt(0);

@@ -66,8 +66,7 @@ class HungStartTest {
     @Override
     public void start() {
       called.complete(true);
-      broker.join();
-      running = !Thread.currentThread().isInterrupted();
+      running = answer(broker);
     }
 
     @Override

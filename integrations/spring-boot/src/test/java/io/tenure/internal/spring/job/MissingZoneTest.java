@@ -15,6 +15,7 @@ import io.tenure.LeaderLatch;
 import io.tenure.Schedule;
 import io.tenure.inmemory.InMemoryBackend;
 import io.tenure.internal.queue.InternalClient;
+import io.tenure.internal.spring.SetupMistakes;
 import io.tenure.spring.LeaderScheduled;
 import io.tenure.spring.TenureAutoConfiguration;
 import java.time.Duration;
@@ -186,18 +187,14 @@ class MissingZoneTest {
 
   @Test
   void aClientThatIsCreatedLaterIsImpairedToo() {
-    application
-        .withBean(Rates.class)
-        .withBean(
-            CoordinationClient.class,
-            () -> CoordinationClient.create(InMemoryBackend.create()),
-            definition -> definition.setLazyInit(true))
-        .run(context -> {
-          context.getBean(Rates.class);
+    SetupMistakes mistakes = new SetupMistakes();
+    mistakes.impair("a job does not run");
 
-          CoordinationClient client = context.getBean(CoordinationClient.class);
-          assertThat(((InternalClient) client).isImpaired()).isTrue();
-        });
+    try (CoordinationClient client = CoordinationClient.create(InMemoryBackend.create())) {
+      mistakes.listIn(client);
+
+      assertThat(((InternalClient) client).isImpaired()).isTrue();
+    }
   }
 
   record Checkout(Rates rates) {}

@@ -17,6 +17,7 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.target.SingletonTargetSource;
 import org.springframework.beans.BeanUtils;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /// The `elected` of a listener that Spring has wrapped throws.
@@ -54,7 +55,12 @@ class ProxiedListenerTest {
   }
 
   @Configuration
-  static class LoggingConfiguration extends StopsInReleased {}
+  static class LoggingConfiguration extends StopsInReleased {
+    @Bean
+    String channel() {
+      return "operations";
+    }
+  }
 
   @AfterEach
   void close() {
