@@ -11,7 +11,8 @@ import java.util.concurrent.CancellationException;
 import java.util.stream.Stream;
 
 /// The summary of a job's runs that operators see. No decision depends on this record, except that
-/// a new leader keeps the pause before a key's retry.
+/// a new leader keeps the pause before a key's retry, and that a retry's default time limit follows
+/// the last failure.
 ///
 /// @param phase the phase of the open run, if the other cells do not show it
 /// @param keys the summary of the keys, if this record describes all keys of a job

@@ -28,7 +28,9 @@ class ProxiedListenerTest {
   private final CoordinationClient client =
       CoordinationClient.builder(InMemoryBackend.create()).leaseTtl(Duration.ofMinutes(10)).build();
 
-  abstract static class Failing implements LeadershipListener {
+  static class Adapter implements LeadershipListener {}
+
+  abstract static class Failing extends Adapter {
     @Override
     public void elected(Lease lease) {
       throw new IllegalStateException("the other service is down");
@@ -107,14 +109,15 @@ class ProxiedListenerTest {
     assertThatIt(HAS_WORK, new ProxyFactory(new Notice()).getProxy());
   }
 
-  @Test
-  void aProxyThatKnowsOnlyAnAbstractClassHasWork() {
+  @ParameterizedTest
+  @ValueSource(classes = {Failing.class, Adapter.class})
+  void aProxyThatKnowsOnlyAnAbstractOrEmptyClassHasWork(Class<?> injected) {
     ProxyFactory proxies = new ProxyFactory();
     proxies.setTargetSource(
         new SingletonTargetSource(new StopsInResigning()) {
           @Override
           public Class<?> getTargetClass() {
-            return Failing.class;
+            return injected;
           }
         });
 
