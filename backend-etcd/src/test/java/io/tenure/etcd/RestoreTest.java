@@ -2,6 +2,7 @@ package io.tenure.etcd;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.tenure.CoordinationClient;
 import io.tenure.CoordinationEvent;
@@ -9,6 +10,11 @@ import io.tenure.CoordinationEvent.SessionLost;
 import io.tenure.FencingToken;
 import io.tenure.Lease;
 import io.tenure.LossReason;
+import io.tenure.fencing.Admission;
+import io.tenure.fencing.ClaimRefusedException;
+import io.tenure.fencing.FencingClaim;
+import io.tenure.fencing.FencingVerifier;
+import io.tenure.fencing.InMemoryFencingGuard;
 import io.tenure.internal.testkit.StoreAnswers;
 import io.tenure.spi.Enqueued;
 import io.tenure.spi.StoreConnection;
@@ -157,6 +163,30 @@ class RestoreTest {
     assertRegressed(lease, "went back in time");
     // The operator has to make sure that tokens grow.
     Eventually.answer(client.lock("x").acquireAsync());
+  }
+
+  @Test
+  void numbersFromTheClockTellTheHoldersOfARepeatedTokenApart() throws Exception {
+    InMemoryFencingGuard guard = new InMemoryFencingGuard();
+    FencingVerifier verifier = FencingVerifier.builder().marksInMemory().build();
+    FencingClaim former = FencingClaim.of(client.lock("x").acquire(), "former");
+    long first = System.currentTimeMillis() * 1000;
+    guard.admitOnce("x", former.token(), first, () -> {});
+    verifier.admit("x", former.withSequence(first)).close();
+    client.close();
+
+    files.replaceBy(directory.resolve("nothing"));
+    client = CoordinationClient.create(EtcdBackend.connect(files.server().url()));
+    FencingClaim next = FencingClaim.of(client.lock("x").acquire(), "next");
+    long number = System.currentTimeMillis() * 1000;
+
+    assertThat(next.token()).isEqualTo(former.token());
+    assertThat(guard.admitOnce("x", next.token(), number, () -> {})).isEqualTo(Admission.APPLY);
+    assertThat(guard.admitOnce("x", former.token(), first + 1, () -> {}))
+        .isEqualTo(Admission.OVERTAKEN);
+    verifier.admit("x", next.withSequence(number)).close();
+    assertThatExceptionOfType(ClaimRefusedException.class)
+        .isThrownBy(() -> verifier.admit("x", former.withSequence(first + 1)));
   }
 
   @Test

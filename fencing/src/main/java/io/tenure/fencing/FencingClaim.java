@@ -90,8 +90,10 @@ public record FencingClaim(String name, String owner, FencingToken token, Option
     return new FencingClaim(lease.name(), owner, lease.token(), OptionalLong.empty());
   }
 
-  /// Returns a copy of this claim with a sequence number. The sender counts from 1 under each
-  /// token, and retries a request with the same number.
+  /// Returns a copy of this claim with a sequence number. The sender begins at
+  /// `System.currentTimeMillis() * 1000`, once for each token, because a store that has lost its
+  /// data can deal a token again. It counts up from there, and retries a request with the same
+  /// number.
   ///
   /// @param number greater than 0
   /// @return the claim

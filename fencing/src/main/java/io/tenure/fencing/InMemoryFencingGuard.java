@@ -98,10 +98,11 @@ public final class InMemoryFencingGuard {
   /// Records the token and runs the write in one atomic step, unless the write was already admitted
   /// or the token is stale. A retried or duplicated request is applied at most once.
   ///
-  /// The sender numbers its writes to each resource, starting at 1 for each new token. If the write
-  /// throws, its number is still used up, because the write may have been applied in part. A retry
-  /// then gets [Admission#APPLIED_BEFORE]. In all other respects this method behaves like
-  /// [#admit(String, FencingToken, Supplier)], which does not change the stored number.
+  /// The sender numbers its writes to each resource. It begins at `System.currentTimeMillis() *
+  /// 1000`, once for each token, because a store that has lost its data can deal a token again. If
+  /// the write throws, its number is still used up, because the write may have been applied in
+  /// part. A retry then gets [Admission#APPLIED_BEFORE]. In all other respects this method behaves
+  /// like [#admit(String, FencingToken, Supplier)], which does not change the stored number.
   ///
   /// @param resource the resource's name, 1 to 255 bytes in UTF-8, no control characters
   /// @param token the token that came with the request
