@@ -6,17 +6,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /// What a transaction presents to a [JdbcFencingGuard]. Statements refer to its values as
-/// `:resource`, `:token`, `:exclusive` and `:sequence`.
+/// `:resource`, `:token`, `:exclusive`, `:sequence` and `:idle_millis`.
 ///
 /// @param sequence a sequence number, none, or on MySQL [RollbackMarks#FIRST]
 /// @param limit the idle limit that the transaction gets with this admission
 record AdmissionRequest(
     String resource, FencingToken token, long sequence, Optional<IdleLimit> limit) {
-  private static final Pattern PARAMETER = Pattern.compile(":(resource|token|exclusive|sequence)");
-
   static AdmissionRequest of(String resource, FencingToken token) {
     return new AdmissionRequest(resource, token, HighWaterMark.NO_SEQUENCE, Optional.empty());
   }
@@ -30,26 +27,29 @@ record AdmissionRequest(
   }
 
   /// Returns the statements together with those that set the idle limit.
-  String limited(String sql) throws SQLException {
-    return limit.isPresent() ? limit.get().setWith(sql) : sql;
+  NamedSql limited(NamedSql sql) throws SQLException {
+    return limit.isPresent()
+        ? new NamedSql(limit.get().setWith(sql.text()), sql.parameters())
+        : sql;
   }
 
   /// Runs a statement, and returns its count.
-  int update(Connection tx, String sql) throws SQLException {
-    return Sql.update(tx, positional(sql), parameters(sql));
+  int update(Connection tx, NamedSql sql) throws SQLException {
+    return Sql.update(tx, sql.text(), values(sql));
   }
 
   /// Runs statements on PostgreSQL, as [Sql#queryLast] does.
-  <T> List<T> queryLast(Connection tx, String sql, Sql.Reader<T> reader) throws SQLException {
-    return Sql.queryLast(tx, positional(sql), parameters(sql), reader);
+  <T> List<T> queryLast(Connection tx, NamedSql sql, Sql.Reader<T> reader) throws SQLException {
+    return Sql.queryLast(tx, sql.text(), values(sql), reader);
   }
 
-  private static String positional(String sql) {
-    return PARAMETER.matcher(sql).replaceAll("?");
+  /// Runs statements on PostgreSQL, as [Sql#commit] does.
+  void commit(Connection tx, NamedSql sql) throws SQLException {
+    Sql.commit(tx, sql.text(), values(sql));
   }
 
-  private List<Object> parameters(String sql) {
-    return PARAMETER.matcher(sql).results().map(found -> value(found.group(1))).toList();
+  private List<Object> values(NamedSql sql) {
+    return sql.parameters().stream().map(this::value).toList();
   }
 
   private Object value(String name) {
@@ -57,6 +57,7 @@ record AdmissionRequest(
       case "resource" -> resource;
       case "sequence" -> sequence;
       case "exclusive" -> token.isShared() ? 0 : token.value();
+      case "idle_millis" -> limit.orElseThrow().millis();
       default -> token.value();
     };
   }

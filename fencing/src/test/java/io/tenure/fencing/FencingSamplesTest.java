@@ -115,9 +115,20 @@ class FencingSamplesTest {
     tx.commit();
     // end
     assertThat(readBalance(tx)).isEqualTo(900);
+    assertThat(document()).contains(fence.addColumnSql(), fence.updateSql("balance = ?", "id = ?"));
+  }
+
+  @Test
+  void statementsForAMigration() throws IOException {
+    String plain =
+        JdbcFencingGuard.onTable("tenure_fence")
+            .createTableSql()
+            .replaceAll(" /\\*.*?\\*/", "")
+            .replaceFirst("\\(", "(\n  ")
+            .replace(", ", ",\n  ");
+
     assertThat(document())
-        .contains(fence.addColumnSql(), fence.updateSql("balance = ?", "id = ?"))
-        .contains(guard.createTableSql().replaceFirst("\\(", "(\n  ").replace(", ", ",\n  "));
+        .contains(plain + "\n", plain.replace("VARCHAR", "VARBINARY") + " ENGINE=InnoDB\n");
   }
 
   @Test

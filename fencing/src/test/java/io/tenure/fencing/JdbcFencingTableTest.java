@@ -45,8 +45,9 @@ class JdbcFencingTableTest {
     JdbcFencingGuard guard = JdbcFencingGuard.onTable("tenure_fence");
     assertThat(guard.createTableSql())
         .isEqualTo(
-            "CREATE TABLE tenure_fence (resource VARCHAR(255) NOT NULL PRIMARY KEY, token BIGINT"
-                + " NOT NULL, exclusive_token BIGINT DEFAULT 0 NOT NULL, last_sequence BIGINT DEFAULT 0 NOT NULL)");
+            "CREATE TABLE tenure_fence (resource VARCHAR(255) /*! COLLATE 'binary' */ NOT NULL"
+                + " PRIMARY KEY, token BIGINT NOT NULL, exclusive_token BIGINT DEFAULT 0 NOT NULL,"
+                + " last_sequence BIGINT DEFAULT 0 NOT NULL) /*! ENGINE=InnoDB */");
     execute(connection, guard.createTableSql());
     admit(guard);
   }

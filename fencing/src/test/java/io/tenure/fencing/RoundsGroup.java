@@ -143,6 +143,19 @@ abstract class RoundsGroup extends TakeoverGroup {
   }
 
   @Test
+  void onlyTheAdmissionThatSetsTheLimitCountsAsEarly() throws SQLException {
+    Connection tx = afterAdmissions(16);
+    var limit = Optional.of(new IdleLimit(tx, PATIENT, false));
+
+    for (int i = 0; i < 5; i++) {
+      Admissions.of(GUARD).admit(tx, limit, "limited-" + i, NEWER);
+    }
+
+    // The sixteen early ones and the first with the limit are subtransactions, and the rest is not.
+    assertThat(text(tx, "SELECT count(DISTINCT xmin::text) FROM tenure_fence")).isEqualTo("18");
+  }
+
+  @Test
   void theServerAppliesTheLimitOnceAMarkIsMissing() throws SQLException {
     Connection tx = begin();
     var limit = Optional.of(new IdleLimit(tx, Duration.ofMinutes(5), false));
