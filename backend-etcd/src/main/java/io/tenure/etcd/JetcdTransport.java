@@ -7,7 +7,7 @@ import io.etcd.jetcd.Client;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/// Uses the channel of a jetcd client.
+/// Uses the channel of the application's jetcd client.
 record JetcdTransport(Client client) implements Transport {
   /// Returns whether Vert.x 5 is on the class path. jetcd's stubs need it, but some frameworks,
   /// such as Quarkus 3, impose Vert.x 4.

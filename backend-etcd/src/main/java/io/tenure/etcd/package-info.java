@@ -1,8 +1,8 @@
-/// etcd as a store, reached through jetcd.
+/// etcd as a store, reached through the gRPC stubs that come with jetcd.
 ///
-/// [io.tenure.etcd.EtcdBackend] is the public API. jetcd manages the connection, TLS and tokens.
-/// Requests use the protocol's own stubs on that connection, since they need a deadline, must be
-/// sent only once, and must be matched to their answers.
+/// [io.tenure.etcd.EtcdBackend] is the public API. It opens a channel of its own, or borrows that
+/// of the application's jetcd client. Requests bypass jetcd's API, since they need a deadline, must
+/// be sent only once, and must be matched to their answers.
 ///
 /// For maintainers:
 ///
