@@ -8,6 +8,7 @@ import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.security.auth.login.AppConfigurationEntry;
@@ -16,7 +17,6 @@ import javax.security.auth.login.Configuration;
 import org.apache.zookeeper.SaslServerPrincipal;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.server.auth.DigestLoginModule;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /// The principal that ZooKeeper's client derives shows whether it has looked the name up.
@@ -108,7 +108,9 @@ class NoReverseLookupTest extends StoreTest {
   void anUnknownHostStillEndsTheAttemptWithItsName() {
     // An IPv6 address with an unknown interface fails to resolve without a question to the DNS.
     ServerList servers =
-        new ServerList("[::1%nowhere]:2181", CompletableFuture::new, 1, System::nanoTime, new Attempts(), _ -> {});
+        new ServerList(
+            "[::1%nowhere]:2181",
+            CompletableFuture::new, 1, System::nanoTime, new Attempts(), _ -> {});
     ZKClientConfig config = new NoReverseLookup(new ZKClientConfig(), servers::isResolved);
     InetSocketAddress unknown = servers.next(0);
 
