@@ -35,7 +35,8 @@ final class SimulatedTaskTest {
                 lease -> {
                   FencingToken token = lease.token();
                   long count = call(replica, () -> archive.seal(token));
-                  for (long sequence = 1; lease.isHeld(); sequence++) {
+                  long first = replica.wallClock().toEpochMilli() * 1000;
+                  for (long sequence = first; lease.isHeld(); sequence++) {
                     replica.sleep(Duration.ofMillis(500)); // makes the next report
                     long number = sequence;
                     long next = ++count;

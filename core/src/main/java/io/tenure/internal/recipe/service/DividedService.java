@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /// A service with a state for each shard of a [ShardedTask]. Its entry is the task's place in the
-/// election of its name, and the service's own latch is only a template.
+/// election of its name, and the service's own latch never starts.
 ///
 /// @param <S> the type of one shard's state
 public final class DividedService<S extends @Nullable Object> extends RoutedService<S>
@@ -55,6 +55,8 @@ public final class DividedService<S extends @Nullable Object> extends RoutedServ
   @Override
   void enter() {
     task.begin();
+    latch.passResignationsTo(task::resignShards);
+    latch.closed().thenRun(() -> context.lane.execute(task::closeInLane));
   }
 
   @Override
@@ -99,11 +101,6 @@ public final class DividedService<S extends @Nullable Object> extends RoutedServ
   @Override
   CompletableFuture<Void> leave() {
     return task.closeInLane();
-  }
-
-  @Override
-  boolean isCalledByOwnWork() {
-    return context.dispatcher.isCalling();
   }
 
   @Override

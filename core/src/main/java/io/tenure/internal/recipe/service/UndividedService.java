@@ -93,11 +93,6 @@ public final class UndividedService<S extends @Nullable Object> extends RoutedSe
   }
 
   @Override
-  boolean isCalledByOwnWork() {
-    return context.dispatcher.isCallingFor(latch);
-  }
-
-  @Override
   void closeWork() {
     latch.close();
   }

@@ -48,6 +48,9 @@ public final class JobStore implements Backend, StoreConnection, DataLossReports
   /// Selects the keys whose reads fail. It is asked once for each read.
   public Predicate<String> isUnreadable = _ -> false;
 
+  /// Whether the clients have no right to read cells.
+  public boolean refusesReads;
+
   Runnable beforeNextWrite = () -> {};
 
   /// Receives the delivery of each cell that was read, and may delay it.
@@ -73,6 +76,9 @@ public final class JobStore implements Backend, StoreConnection, DataLossReports
 
   /// Receives the delivery of each view of a watched queue, and may delay it.
   public Executor answersOfWatches = Runnable::run;
+
+  /// Selects the queues whose watches show no change.
+  public Predicate<QueueName> isUnwatchable = _ -> false;
 
   /// Receives each removal of an entry, and may delay it.
   public Executor removals = Runnable::run;
@@ -256,7 +262,9 @@ public final class JobStore implements Backend, StoreConnection, DataLossReports
     Runnable feed =
         () -> {
           QueueView found = view(name);
-          answersOfWatches.execute(() -> onView.accept(found));
+          if (!isUnwatchable.test(name)) {
+            answersOfWatches.execute(() -> onView.accept(found));
+          }
         };
     feeds.add(feed);
     queueWatches++;
@@ -272,6 +280,9 @@ public final class JobStore implements Backend, StoreConnection, DataLossReports
     requests++;
     if (isDown || isUnreadable.test(key)) {
       return down();
+    }
+    if (refusesReads && key.contains("/cell/")) {
+      return failedFuture(new StoreException(StoreException.Outcome.REFUSED, "permission denied"));
     }
     if (reportsLoss) {
       reportsLoss = false;

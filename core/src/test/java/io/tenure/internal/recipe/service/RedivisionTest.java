@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.CoordinationEvent.Acquired;
 import io.tenure.CoordinationEvent.TaskFailed;
 import io.tenure.Expected;
 import io.tenure.FencingToken;
@@ -205,6 +206,53 @@ class RedivisionTest extends ShardsFixture {
 
     assertThat(one.ask(MINUTE)).isEqualTo("here");
     assertThat(events(TaskFailed.class)).isEmpty();
+  }
+
+  @Test
+  void oneLeaderNeedsNoRightToCellsButShardsDo() throws Exception {
+    store.refusesReads = true;
+    Replica one = start("one");
+    assertThat(one.ask(SECOND)).isEqualTo("here");
+    one.service().close();
+
+    assertThat(startShards("two", 1).map()).containsOnly("-");
+    assertThat(events(TaskFailed.class).getFirst().cause()).hasMessageContaining("permission denied");
+  }
+
+  @Test
+  void anOpeningThatReturnsTooLateDoesNotWriteTheCell() throws Exception {
+    startShards(
+        "one",
+        1,
+        (_, shard) -> {
+          turns.hang(MINUTE.plus(SECOND));
+          return shard;
+        });
+    turns.pass(MINUTE.plusSeconds(2));
+
+    assertThat(cell()).isEmpty();
+    turns.pass(TTL);
+  }
+
+  @Test
+  void theOpeningsOfOneReplicaDoNotQueueForTheLock() {
+    startSealing("one", 4, SECOND);
+    turns.pass(MINUTE);
+
+    assertThat(events(Acquired.class)).filteredOn(it -> it.name().equals(CELL)).hasSize(1);
+  }
+
+  @Test
+  void shardsWithALateViewDoNotForwardToTheFormerDivision() throws Exception {
+    Replica old = start("old");
+    Owner shards = startShards("shards", 1);
+    store.isUnwatchable = queue -> queue.toString().endsWith("/plane");
+    old.latch().close();
+    turns.pass(SECOND);
+    shards.lease(0).close();
+
+    assertThatThrownBy(() -> shards.ask(0, Duration.ZERO))
+        .hasMessageContainingAll("old (token", "no successor is known");
   }
 
   @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.Health;
+import io.tenure.LeaderLatch;
+import io.tenure.LeaderService;
 import io.tenure.NoLeaderException;
 import io.tenure.internal.queue.InternalClient;
 import java.io.IOException;
@@ -12,6 +14,7 @@ import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -120,6 +123,25 @@ class RepeatedForwardTest extends ServiceFixture {
   }
 
   @Test
+  void aChangeDuringAForwardEndsItsBackoff() {
+    LeaderLatch plain = client("plain").leaderLatch("other").start();
+    plain.updateMetadata(Map.of("address", "old"));
+    LeaderService<String> service =
+        LeaderService.start(two.client().leaderLatch("other"), "two", MINUTE, _ -> "");
+    LeaderService.Forward<String, ConnectException> moves =
+        address -> {
+          if (address.equals("old")) {
+            plain.updateMetadata(Map.of("address", "new"));
+            throw refusalOfModule("java.net.http");
+          }
+          return address;
+        };
+
+    assertThat(inThread(() -> service.route(MINUTE, (_, _) -> "", moves)))
+        .isCompletedWithValue("new");
+  }
+
+  @Test
   void aLeaderThatCannotBeReachedIsNoLeader() {
     ConnectException refusal = refusalOfModule("java.net.http");
 
@@ -169,11 +191,19 @@ class RepeatedForwardTest extends ServiceFixture {
 
   @Test
   void theImpairmentEndsWithTheServiceAlthoughACallStillTries() {
+    start("three");
     becomeImpaired();
-    inThread(() -> forward(ALWAYS, new ConnectException()));
+    LeaderService.Forward<String, ConnectException> refused =
+        _ -> {
+          throw refusalOfModule("java.net.http");
+        };
+    CompletableFuture<String> call = inThread(() -> two.service().route(DAY, (_, _) -> "", refused));
     two.service().close();
-    turns.pass(SECOND);
+    assertThat(problems(two.client())).isEmpty();
 
+    one.latch().resignAsync();
+    turns.pass(TTL.multipliedBy(3));
+    assertThat(call).isNotDone();
     assertThat(problems(two.client())).isEmpty();
   }
 

@@ -117,6 +117,48 @@ class ShardedServiceTest extends ShardsFixture {
   }
 
   @Test
+  void aCallOfAnotherServiceThatClosesWaitsForTheHandover() throws Exception {
+    Owner one = startShards("one", 2);
+    startShards("two", 2, SECOND);
+    turns.pass(MINUTE);
+    LeaderService<String> other =
+        LeaderService.start(one.client().leaderLatch("other"), "one", MINUTE, _ -> "");
+
+    List<String> afterClosing =
+        other.route(
+            MINUTE,
+            (_, _) -> {
+              one.service().close();
+              return one.map();
+            },
+            _ -> List.of());
+
+    assertThat(afterClosing).containsExactly("two", "two");
+  }
+
+  @Test
+  void aResignationOfTheLatchOpensTheShardsAnewAndItsClosingStopsThem() throws Exception {
+    Owner one = startShards("one", 2);
+    Lease before = one.lease(1);
+    one.service()
+        .route(
+            key(0, 2),
+            SECOND,
+            (_, _) -> {
+              one.latch().resign();
+              return true;
+            },
+            _ -> false);
+    assertThat(millis()).isLessThan(1_000);
+    assertThat(one.lease(1).token()).isGreaterThan(before.token());
+
+    Owner two = startShards("two", 2);
+    one.latch().close();
+    turns.pass(SECOND);
+    assertThat(two.map()).containsOnly("here");
+  }
+
+  @Test
   void aShardThatCannotOpenRunsElsewhereAndIsTriedAgainAfterAMinute() throws Exception {
     Owner one = startShards("one", 4);
     Owner two =
@@ -132,10 +174,12 @@ class ShardedServiceTest extends ShardsFixture {
     Lease healthy = two.lease(2);
     turns.pass(Duration.ofSeconds(50));
     assertThat(one.map()).containsExactly("here", "here", "two", "here");
+    assertThat(problems(two.client())).anyMatch(it -> it.contains("'plane/4/3' has failed to open"));
 
     turns.pass(MINUTE);
     assertThat(one.map()).containsExactly("here", "here", "two", "two");
     assertThat(healthy.isHeld()).isTrue();
+    assertThat(problems(two.client())).isEmpty();
   }
 
   @Test
@@ -203,14 +247,37 @@ class ShardedServiceTest extends ShardsFixture {
     assertThat(call).isCompletedWithValue("two");
   }
 
+  /// Adds an entry that lists shards.
+  private void list(String address, int count, String served) {
+    LeaderLatch latch = client(address).leaderLatch("plane");
+    latch.updateMetadata(
+        Map.of("tenure.shards", "" + count, "address", address, "tenure.served", served));
+    latch.start();
+  }
+
+  @Test
+  void theLatestTermInTheFirstDivisionGetsTheCalls() {
+    list("earlier", 1, "0-10");
+    list("later", 1, "0-30");
+    list("between", 1, "0-20");
+    list("another division", 2, "0-40");
+
+    assertThat(startShards("one", 3).map()).containsOnly("later");
+  }
+
   @Test
   void malformedClaimsCountAsNone() {
-    LeaderLatch other = client("other").leaderLatch("plane");
-    other.updateMetadata(
-        Map.of("tenure.shards", "2", "address", "x", "tenure.served", "0-" + "9".repeat(19)));
-    other.start();
+    list("other", 1, "0-" + "9".repeat(19));
 
     assertThat(startShards("one", 3).map()).containsOnly("-");
+  }
+
+  @Test
+  void anOpeningThatIsGivenUpIsNoFailure() {
+    Owner one = startShards("one", 1, Duration.ofSeconds(30));
+    one.service().close();
+
+    assertThat(problems(one.client())).isEmpty();
   }
 
   @Test

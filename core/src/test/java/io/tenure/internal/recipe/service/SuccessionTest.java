@@ -7,9 +7,11 @@ import io.tenure.LeaderLatch;
 import io.tenure.LeaderService;
 import io.tenure.NoLeaderException;
 import io.tenure.OutcomeUnknownException;
+import io.tenure.internal.recipe.election.QueuedLatch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -185,6 +187,37 @@ class SuccessionTest extends ServiceFixture {
   }
 
   @Test
+  void admissionEndsEvenWhileTheLaneIsBusy() {
+    forward(two, TRIP);
+    beginHandover();
+    CompletableFuture<String> call = new CompletableFuture<>();
+    Runnable resignAndCall =
+        () -> {
+          one.latch().resignAsync();
+          try {
+            call.complete(one.ask(Duration.ZERO));
+          } catch (NoLeaderException | InterruptedException e) {
+            call.completeExceptionally(e);
+          }
+        };
+    ((QueuedLatch) one.latch()).context().lane.execute(() -> {
+      Thread.ofPlatform().start(resignAndCall);
+      call.exceptionally(_ -> "").join();
+    });
+
+    assertThat(call.exceptionNow()).isInstanceOf(NoLeaderException.class);
+  }
+
+  @Test
+  void aLostTermWaitsForNoSuccessor() {
+    store.answersOfWatches = _ -> {};
+    store.endSessionAt(0);
+    one.latch().close();
+
+    assertThat(millis()).isLessThan(100);
+  }
+
+  @Test
   void anEarlierResignationDoesNotHurryTheNextTerm() throws Exception {
     one.latch().resignAsync();
     turns.settle();
@@ -204,6 +237,13 @@ class SuccessionTest extends ServiceFixture {
 
     assertThat(log).endsWith("open two at 0", "the forward goes two at 300");
     assertThat(millis()).isEqualTo(1_000);
+  }
+
+  @Test
+  void besideOnlyItsSuccessorALeaderClosesAtOnce() {
+    one.service().close();
+
+    assertThat(millis()).isLessThan(100);
   }
 
   @Test

@@ -39,8 +39,7 @@ class Forwarder {
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(Duration.ofSeconds(2))
                 .build());
-    // A frozen owner never answers. A healthy one may wait in its own route, so allow more than
-    // that.
+    // A frozen owner never answers, but a healthy one may wait in its own route.
     requests.setReadTimeout(settings.routeTimeout().multipliedBy(2));
     http = RestClient.builder().requestFactory(requests).build();
   }

@@ -48,8 +48,8 @@ class Outbox {
     return Duration.ZERO;
   }
 
-  /// Stands in for a mail service. A crash can repeat a batch, so give it the id as idempotency
-  /// key.
+  /// Stands in for a mail service. It needs the id as an idempotency key, because a crash can
+  /// repeat a batch.
   private static void send(Mail mail) {
     log.info("Mail {} to {}: {}", mail.id(), mail.customer(), mail.message());
   }

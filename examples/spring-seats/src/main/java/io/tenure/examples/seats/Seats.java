@@ -35,8 +35,7 @@ final class Seats {
     }
     var booking = new Booking(customer, order, seat);
     // Memory changes only after the commit. If the commit's answer is lost, the guard ends the
-    // term,
-    // and the next one reads what has happened.
+    // term, and the next one reads what has happened.
     bookings.add(lease, booking);
     remember(booking);
     return new Ticket(order.event(), seat, false);

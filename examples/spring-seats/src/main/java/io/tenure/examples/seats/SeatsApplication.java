@@ -31,8 +31,7 @@ public class SeatsApplication {
         (lease, shard) -> new Seats(bookings, settings.perEvent(), bookings.load(lease, shard)));
   }
 
-  /// A step that fails ends its term. The relay has a latch of its own, so that this moves no
-  /// seats.
+  /// The relay has a latch of its own, so that a step that fails moves no seats.
   @Bean
   @ConditionalOnProperty(name = "tenure.jobs.enabled", matchIfMissing = true)
   SingletonTask relay(CoordinationClient client, Outbox outbox) {
