@@ -42,7 +42,7 @@ final class BorrowedCollection implements Loan {
     forbidChange(held);
   }
 
-  /// That is not possible inside an embeddable, or for an array.
+  /// That is not possible inside an embeddable.
   static boolean canReplace(LoadedCollection collection) {
     PluralAttributeMapping attribute = collection.persister.getAttributeMapping();
     return !collection.isChanged()

@@ -3,6 +3,7 @@ package io.tenure.internal.spring.lock.jpa;
 import io.tenure.internal.spring.lock.jpa.Elements.Element;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.collection.spi.PersistentCollection;
@@ -30,13 +31,33 @@ final class CollectionRefresh {
   }
 
   /// Reading one collection can load others, which are fresh, so the list is complete first.
-  void refreshAllOf(List<Object> owners) {
-    owners.stream()
-        .filter(context::isEntryFor)
-        .flatMap(owner -> LoadedCollection.allOf(call.session, owner).stream())
-        .filter(LoadedCollection::hasBeenRead)
-        .toList()
-        .forEach(this::refresh);
+  void refreshAllOf(List<Object> owners, Map<Object, StoredRows.Row> rows) {
+    List<LoadedCollection> collections =
+        owners.stream()
+            .filter(rows::containsKey)
+            .flatMap(owner -> LoadedCollection.allOf(call.session, owner).stream())
+            .filter(LoadedCollection::hasBeenRead)
+            .toList();
+    for (LoadedCollection collection : collections) {
+      if (collection.persister.isArray()) {
+        refuseIfDifferent(collection, rows.get(collection.owner).copy());
+      } else {
+        refresh(collection);
+      }
+    }
+  }
+
+  /// An array cannot change its size. Nor can it be read again, because Hibernate would put the new
+  /// one into the owner. But the owner's copy has it.
+  private void refuseIfDifferent(LoadedCollection array, Object copyOfOwner) {
+    Object stored = array.persister.getAttributeMapping().getValue(copyOfOwner);
+    if (stored == null || Values.isPlaceholder(stored)) {
+      return; // With bytecode enhancement, the attribute can be lazy.
+    }
+    Values rounded = Values.rounded(call.session.getFactory());
+    if (!array.elements.match(array.known(), array.elements.in(stored), rounded)) {
+      throw call.conflict(array.name());
+    }
   }
 
   private void refresh(LoadedCollection collection) {

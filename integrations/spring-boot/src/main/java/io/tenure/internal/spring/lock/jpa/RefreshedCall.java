@@ -112,8 +112,9 @@ final class RefreshedCall {
     lend(missing);
     watch.outdated.clear();
     try {
-      boolean hasNewColumns = mergeColumns(due, missing);
-      new CollectionRefresh(this, loaded, missing, hasNewColumns).refreshAllOf(due);
+      Map<Object, StoredRows.Row> rows = StoredRows.read(session, due);
+      boolean hasNewColumns = mergeColumns(due, rows, missing);
+      new CollectionRefresh(this, loaded, missing, hasNewColumns).refreshAllOf(due, rows);
     } catch (RuntimeException e) {
       // The caller may go on, and its transaction keeps the lock for the next call.
       watch.outdated.addAll(due);
@@ -137,8 +138,7 @@ final class RefreshedCall {
   }
 
   /// Returns whether a rival has changed a column. A refusal comes before any entity is touched.
-  private boolean mergeColumns(List<Object> entities, MissingRows missing) {
-    Map<Object, StoredRows.Row> rows = StoredRows.read(session, entities);
+  private boolean mergeColumns(List<Object> entities, Map<Object, StoredRows.Row> rows, MissingRows missing) {
     List<EntityMerge> merges =
         entities.stream()
             .filter(rows::containsKey)

@@ -7,6 +7,7 @@ import io.tenure.internal.spring.lock.jpa.Shop.Account;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,7 +53,8 @@ class ConflictsTest {
   /// @param own what the caller does
   /// @param other what somebody else does to the same collection
   /// @param rows how many rows the caller leaves
-  record Edit(String property, Consumer<Account> own, String other, int rows) {
+  /// @param isConflict whether the two changes cannot be merged
+  record Edit(String property, Consumer<Account> own, String other, int rows, boolean isConflict) {
     @Override
     public String toString() {
       return other;
@@ -61,32 +63,73 @@ class ConflictsTest {
 
   static List<Edit> edits() {
     return List.of(
-        new Edit("labels", it -> it.labels.add("own"), "DELETE FROM Account_labels", 2),
+        new Edit("labels", it -> it.labels.add("own"), "DELETE FROM Account_labels", 2, false),
         new Edit(
             "labels",
             it -> it.labels = new HashSet<>(it.labels),
             "UPDATE Account_labels SET labels = 'new'",
-            1),
+            1,
+            true),
         new Edit(
             "steps",
             it -> it.steps.removeFirst(),
             "UPDATE Account_steps SET steps = CASE steps WHEN 'a' THEN 'b' ELSE 'a' END",
-            1),
+            1,
+            true),
+        new Edit(
+            "labels", it -> it.labels.clear(), "UPDATE Account_labels SET labels = 'new'", 0, true),
+        new Edit(
+            "settings",
+            it -> it.settings.put("own", "1"),
+            "UPDATE Account_settings SET settings_KEY = 'own', settings = '2'",
+            2,
+            true),
         new Edit(
             "settings",
             it -> it.settings.put("own", "1"),
             "UPDATE Account_settings SET settings_KEY = 'new'",
-            2));
+            2,
+            false));
+  }
+
+  static Stream<Edit> conflicts() {
+    return edits().stream().filter(Edit::isConflict);
   }
 
   @ParameterizedTest
-  @MethodSource("edits")
-  void twoChangesOfACollectionAreAConflict(Edit edit) {
+  @MethodSource("conflicts")
+  void twoChangesOfOneElementOrOfAnIndexedOrReplacedCollectionAreAConflict(Edit edit) {
     withAccount(account -> {
       edit.own().accept(account);
       shop.meanwhile("UPDATE Account SET balance = 100; " + edit.other());
 
       assertEachLockIsRefused(edit.property());
+    });
+  }
+
+  @Test
+  void changesOfDifferentElementsAreMerged() {
+    withAccount(account -> {
+      account.labels.add("own");
+      account.settings.put("own", "1");
+      shop.meanwhile(
+          "DELETE FROM Account_labels; UPDATE Account_settings SET settings_KEY = 'new'");
+      shop.service.locked(() -> {});
+    });
+    assertThat(shop.jdbc.queryForList("SELECT labels FROM Account_labels", String.class))
+        .containsOnly("own");
+    assertThat(shop.jdbc.queryForList("SELECT settings_KEY FROM Account_settings", String.class))
+        .containsOnly("own", "new");
+  }
+
+  @Test
+  void aRefusalRepeatsUnderTheLockThatTheTransactionHasKept() {
+    shop.transaction.executeWithoutResult(status -> {
+      shop.entities.find(Account.class, 1L).balance = 10;
+      shop.meanwhile("UPDATE Account SET balance = 100");
+
+      assertEachLockIsRefused("balance");
+      status.setRollbackOnly();
     });
   }
 
@@ -104,10 +147,22 @@ class ConflictsTest {
   }
 
   @Test
-  void anEncryptedValueIsAConflictIfItsRowHasChanged() {
+  void anEncryptedValueThatOnlyARivalHasChangedIsRefreshed() {
     shop.meanwhile("UPDATE Account SET secret = 'salt:old'");
-    withAccount(_ -> {
-      shop.meanwhile("UPDATE Account SET balance = 100, secret = 'pepper:new'");
+    withAccount(account -> {
+      shop.meanwhile("UPDATE Account SET secret = 'pepper:new'");
+      shop.service.locked(() -> account.secret.text += " and own");
+    });
+    assertThat(shop.jdbc.queryForObject("SELECT secret FROM Account", String.class))
+        .endsWith(":new and own");
+  }
+
+  @Test
+  void anEncryptedValueThatBothHaveChangedIsAConflict() {
+    shop.meanwhile("UPDATE Account SET secret = 'salt:old'");
+    withAccount(account -> {
+      account.secret.text = "own";
+      shop.meanwhile("UPDATE Account SET secret = 'pepper:new'");
 
       assertEachLockIsRefused("secret");
     });

@@ -3,6 +3,9 @@ package io.tenure.internal.spring.lock.jpa;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.tenure.internal.spring.lock.jpa.Shop.Line;
+import io.tenure.internal.spring.lock.jpa.Shop.Remark;
+import io.tenure.internal.spring.lock.jpa.Shop.Voucher;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
@@ -63,6 +66,79 @@ class JpaRefreshTest {
   }
 
   @Test
+  void aDeletedRowStaysAbsentAfterTheCall() {
+    shop.withPurchase(_ -> {
+      shop.entities.find(Line.class, 1L);
+      shop.meanwhile("DELETE FROM Line");
+      shop.service.locked(() -> {});
+      assertThat(shop.entities.find(Line.class, 1L)).isNull();
+    });
+  }
+
+  @Test
+  void aChangeToTheOnlyEntityFailsIfItsRowIsGone() {
+    assertThatThrownBy(() ->
+            shop.write(() -> {
+              Remark remark = shop.entities.find(Remark.class, 1L);
+              shop.meanwhile("DELETE FROM Remark");
+              shop.service.locked(() -> {});
+              remark.stars++;
+            }))
+        .hasMessageContaining("Remark cannot be saved");
+  }
+
+  @Test
+  void aMethodCannotInsertItsDeletedArgumentAgain() {
+    shop.meanwhile("INSERT INTO Voucher (id, uses) VALUES (1, 0)");
+    shop.inEmptyView(() -> {
+      Voucher voucher = shop.entities.find(Voucher.class, 1L);
+      shop.meanwhile("DELETE FROM Voucher");
+      assertThatThrownBy(() -> shop.service.given(voucher, shop.entities::merge))
+          .hasMessageContaining("Voucher cannot be saved");
+    });
+    assertThat(shop.number("SELECT count(*) FROM Voucher")).isZero();
+  }
+
+  @Test
+  void theSessionsFiltersDecideWhetherARowIsGone() {
+    shop.meanwhile("INSERT INTO Voucher (id, uses) VALUES (1, 0)");
+    shop.write(() -> {
+      Voucher voucher = shop.entities.find(Voucher.class, 1L);
+      shop.meanwhile("UPDATE Voucher SET uses = 100");
+      shop.service.stock(() -> assertThat(shop.entities.contains(voucher)).isFalse());
+    });
+    shop.write(() -> {
+      shop.entities.unwrap(Session.class).disableFilter("valid");
+      Voucher voucher = shop.entities.find(Voucher.class, 1L);
+      shop.service.stock(() -> assertThat(shop.entities.contains(voucher)).isTrue());
+    });
+  }
+
+  @Test
+  void aRowThatTheTransactionItselfHasHiddenIsNotGone() {
+    shop.meanwhile("INSERT INTO Voucher (id, uses) VALUES (1, 0)");
+    shop.write(() -> {
+      Voucher voucher = shop.entities.find(Voucher.class, 1L);
+      voucher.uses = 100;
+      shop.entities.flush();
+      shop.service.locked(() -> voucher.uses = 1);
+    });
+    assertThat(shop.number("SELECT uses FROM Voucher")).isOne();
+  }
+
+  @Test
+  void theEndOfACallFlushesNoHalfBuiltEntity() {
+    shop.withPurchase(purchase -> {
+      shop.meanwhile("UPDATE Purchase SET total = 5, version = 1");
+      Line line = Shop.line(purchase, 2);
+      purchase.lines.add(line);
+      shop.service.locked(() -> line.price = ++purchase.total);
+      assertThat(shop.number("SELECT count(*) FROM Line")).isOne();
+    });
+    assertThat(shop.number("SELECT sum(price) FROM Line")).isEqualTo(6);
+  }
+
+  @Test
   void theBackReferenceOfAnEntityIsAPlaceholder() {
     shop.withPurchase(_ -> {
       Shop.Remark remark = shop.entities.find(Shop.Remark.class, 1L);
@@ -120,7 +196,7 @@ class JpaRefreshTest {
                     .getResultList();
                 shop.service.locked(() -> {});
               }))
-          .hasStackTraceContaining("LoadedEntities");
+          .hasStackTraceContaining("StoredRows");
     } finally {
       shop.jdbc.execute("ALTER TABLE Remark RENAME COLUMN moons TO stars");
     }

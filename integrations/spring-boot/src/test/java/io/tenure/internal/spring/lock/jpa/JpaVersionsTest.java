@@ -159,6 +159,52 @@ class JpaVersionsTest {
   }
 
   @Test
+  void aLaterMethodWithoutARefreshMayChangeTheEntity() {
+    afterUpdate(purchase -> {
+      shop.service.stock(() -> {});
+      shop.service.withoutRefresh(() -> purchase.total++);
+    });
+    assertThat(total()).isEqualTo(101);
+  }
+
+  @Test
+  void theChangeOfAMethodThatThrowsIsStored() {
+    afterUpdate(purchase -> shop.declined(() -> purchase.total++));
+    assertThat(total()).isEqualTo(101);
+  }
+
+  @Test
+  void aChangeThatTheCallerNeverSavesFailsNoCallWithoutATransaction() {
+    shop.inView(purchase -> {
+      update();
+      shop.service.stock(() -> {});
+      purchase.address.city = "hidden";
+      shop.service.stock(() -> assertThat(purchase.total).isEqualTo(100));
+    });
+  }
+
+  @Test
+  void aNewChildDoesNotHideTheRivalsValuesFromTheMethod() {
+    afterUpdate(purchase -> {
+      purchase.lines.add(Shop.line(purchase, 2));
+      shop.service.locked(() -> assertThat(purchase.total).isEqualTo(100));
+    });
+    assertThat(shop.number("SELECT count(*) FROM Line")).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @MethodSource("changes")
+  void aChangeBeforeTheLockKeepsItsOldVersion(Consumer<Shop.Purchase> change) {
+    assertConflict(() ->
+        shop.withPurchase(purchase -> {
+          change.accept(purchase);
+          update();
+          shop.service.locked(() -> assertThat(purchase.version).isZero());
+        }));
+    assertThat(total()).isEqualTo(100);
+  }
+
+  @Test
   void aLockedCallerIsACallerToo() {
     assertConflict(() ->
         shop.service.locked(() ->

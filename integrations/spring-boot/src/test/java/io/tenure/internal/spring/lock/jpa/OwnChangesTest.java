@@ -234,6 +234,15 @@ class OwnChangesTest {
   }
 
   @Test
+  void anEntityThatAgreesWithItsRowKeepsATransientValue() {
+    withAccount(account -> {
+      account.balanceAtLoad = -20;
+      shop.service.locked(() -> account.balance = account.balanceAtLoad);
+    });
+    assertStored("balance = -20");
+  }
+
+  @Test
   void theValuesThatTheCallerHoldsStayTracked() {
     withAccount(account -> {
       Shop.Limit overdraft = account.overdraft;
@@ -442,6 +451,6 @@ class OwnChangesTest {
   @ParameterizedTest
   @MethodSource("values")
   void onlyRoundingAndPaddingAreNoChange(Object written, Object stored, boolean isAdjusted) {
-    assertThat(Differences.isAdjusted(written, stored)).isEqualTo(isAdjusted);
+    assertThat(Rounding.explains(written, stored)).isEqualTo(isAdjusted);
   }
 }

@@ -1,5 +1,7 @@
 package io.tenure.internal.spring.lock.jpa;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.tenure.spring.TenureAutoConfiguration;
 import io.tenure.spring.WithLock;
 import jakarta.persistence.AttributeConverter;
@@ -31,6 +33,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +41,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.hibernate.SessionFactory;
+import org.hibernate.annotations.ColumnDefault;
+import org.hibernate.annotations.Filter;
+import org.hibernate.annotations.FilterDef;
+import org.hibernate.annotations.Immutable;
+import org.hibernate.stat.Statistics;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
@@ -64,6 +73,10 @@ public final class Shop implements AutoCloseable {
     long stamp;
     Address address = new Address();
 
+    /// With a value, each flush writes the entity.
+    @Convert(converter = DraftText.class)
+    Draft memo;
+
     @ManyToOne(cascade = CascadeType.PERSIST)
     Coupon coupon;
 
@@ -76,6 +89,10 @@ public final class Shop implements AutoCloseable {
     @OneToMany(cascade = CascadeType.ALL)
     @JoinColumn(name = "owner", nullable = false)
     Set<Remark> remarks = new HashSet<>();
+
+    @OneToMany
+    @JoinColumn(name = "purchase")
+    Set<Voucher> vouchers = new HashSet<>();
 
     @PreUpdate
     void stamp() {
@@ -92,6 +109,9 @@ public final class Shop implements AutoCloseable {
   static class Line {
     @Id long id;
     @Version int version;
+    @ColumnDefault("0")
+    int price;
+
     @ManyToOne Purchase purchase;
   }
 
@@ -206,6 +226,49 @@ public final class Shop implements AutoCloseable {
     }
   }
 
+  /// Its hash code changes with its columns, as that of a data class does.
+  @Entity(name = "Voucher")
+  @FilterDef(
+      name = "valid",
+      defaultCondition = "uses < 100",
+      autoEnabled = true,
+      applyToLoadByKey = true)
+  @Filter(name = "valid")
+  static class Voucher {
+    @Id long id;
+    int uses;
+    @ElementCollection @OrderColumn String[] codes;
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Voucher voucher && id == voucher.id && uses == voucher.uses;
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(id, uses);
+    }
+  }
+
+  /// Its callback converts a column in place, as a decryption would.
+  @Entity(name = "Rate")
+  @Immutable
+  static class Rate {
+    @Id long id;
+    int amount;
+    String currency;
+
+    @PostLoad
+    void toCents() {
+      amount *= 100;
+    }
+  }
+
+  /// It does not roll a transaction back.
+  static final class Declined extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+
   @Entity(name = "Total")
   static class Total {
     @Id long id;
@@ -214,9 +277,20 @@ public final class Shop implements AutoCloseable {
 
   public static class Service {
     @WithLock(name = "purchase", waitFor = "1m")
-    @Transactional
+    @Transactional(noRollbackFor = Declined.class)
     public void locked(Runnable work) {
       work.run();
+    }
+
+    @WithLock(name = "purchase", waitFor = "1m")
+    @Transactional(noRollbackFor = Declined.class)
+    public <T> void given(T argument, Consumer<T> work) {
+      work.accept(argument);
+    }
+
+    @WithLock(name = "purchase", waitFor = "1m")
+    public <T> void givenWithoutTransaction(T argument, Consumer<T> work) {
+      work.accept(argument);
     }
 
     @WithLock(name = "stock", waitFor = "1m")
@@ -245,11 +319,16 @@ public final class Shop implements AutoCloseable {
                       Coupon.class,
                       Remark.class,
                       Total.class,
+                      Voucher.class,
+                      Rate.class,
                       Account.class,
                       Card.class)
                   .map(Class::getName)
                   .toArray(String[]::new)));
-      factory.setJpaPropertyMap(Map.of("hibernate.hbm2ddl.auto", "create-only"));
+      factory.setJpaPropertyMap(Map.of(
+              "hibernate.hbm2ddl.auto", "create-only",
+              "hibernate.generate_statistics", "true",
+              "hibernate.session.events.log", "false"));
       return factory;
     }
 
@@ -303,7 +382,7 @@ public final class Shop implements AutoCloseable {
   }
 
   void deleteAll() {
-    Stream.of("Line", "Remark", "Purchase_tags", "Purchase")
+    Stream.of("Voucher_codes", "Voucher", "Rate", "Line", "Remark", "Purchase_tags", "Purchase")
         .forEach(table -> meanwhile("DELETE FROM " + table));
   }
 
@@ -320,6 +399,33 @@ public final class Shop implements AutoCloseable {
 
   void inView(Consumer<Purchase> work) {
     inEmptyView(() -> work.accept(entities.find(Purchase.class, 1L)));
+  }
+
+  Purchase purchase() {
+    return entities.find(Purchase.class, 1L);
+  }
+
+  void write(Runnable work) {
+    transaction.executeWithoutResult(_ -> work.run());
+  }
+
+  /// Calls a locked method that throws after its work, and catches that.
+  void declined(Runnable work) {
+    Runnable failing =
+        () -> {
+          work.run();
+          throw new Declined();
+        };
+    assertThatThrownBy(() -> service.locked(failing)).isInstanceOf(Declined.class);
+  }
+
+  /// Returns how many statements Hibernate sends for the work.
+  long statementsOf(Runnable work) {
+    Statistics statistics =
+        context.getBean(EntityManagerFactory.class).unwrap(SessionFactory.class).getStatistics();
+    long before = statistics.getPrepareStatementCount();
+    work.run();
+    return statistics.getPrepareStatementCount() - before;
   }
 
   /// Keeps one session for several transactions, as open-in-view does.
