@@ -35,7 +35,7 @@ record Adoption(SessionImplementor session, boolean isInPlace) {
 
   private Object ofEmbeddable(ComponentType type, Object stored, @Nullable Object own) {
     Values values = Values.exact(session.getFactory());
-    Object[] parts = type.getPropertyValues(stored);
+    @Nullable Object[] parts = type.getPropertyValues(stored);
     Object[] owns = type.getPropertyValues(own);
     for (int i = 0; i < parts.length; i++) {
       Type part = type.getSubtypes()[i];

@@ -46,7 +46,11 @@ final class BorrowedCollection implements Loan {
   static boolean canReplace(LoadedCollection collection) {
     PluralAttributeMapping attribute = collection.persister.getAttributeMapping();
     return !collection.isChanged()
-        && attribute.getDeclaringType().getJavaType().getJavaTypeClass().isInstance(collection.owner)
+        && attribute
+            .getDeclaringType()
+            .getJavaType()
+            .getJavaTypeClass()
+            .isInstance(collection.owner)
         && attribute.getValue(collection.owner) == collection.held;
   }
 
@@ -125,7 +129,8 @@ final class BorrowedCollection implements Loan {
     Set<@Nullable Object> unseen = new HashSet<>();
     stored.forEach(element -> unseen.add(element.key()));
     known.forEach(element -> unseen.remove(element.key()));
-    collection.fill(elements.in(borrowed).stream().filter(it -> !unseen.contains(it.key())).toList());
+    collection.fill(
+        elements.in(borrowed).stream().filter(it -> !unseen.contains(it.key())).toList());
     held.clearDirty();
   }
 
@@ -152,7 +157,8 @@ final class BorrowedCollection implements Loan {
     attribute.setValue(collection.owner, next);
     collection.unregister(old);
     collection.register(next);
-    if (collection.context.getEntry(collection.owner).getLoadedState() instanceof Object[] state) {
+    Object[] state = collection.context.getEntry(collection.owner).getLoadedState();
+    if (state != null) {
       state[attribute.getStateArrayPosition()] = next;
     }
   }

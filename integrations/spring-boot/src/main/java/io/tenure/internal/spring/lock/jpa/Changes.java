@@ -94,15 +94,17 @@ final class Changes {
   }
 
   private boolean isManaged(Object entity) {
-    return context.getEntry(entity) instanceof EntityEntry entry
+    EntityEntry entry = context.getEntry(entity);
+    return entry != null
         && (entry.getStatus() == Status.MANAGED || entry.getStatus() == Status.READ_ONLY);
   }
 
   private boolean isChanged(Object entity, boolean isForVersion) {
-    if (!(context.getEntry(entity) instanceof EntityEntry entry)
-        || !(entry.getLoadedState() instanceof Object[] known)) {
+    EntityEntry entry = context.getEntry(entity);
+    if (entry == null || entry.getLoadedState() == null) {
       return false;
     }
+    Object[] known = entry.getLoadedState();
     EntityPersister persister = entry.getPersister();
     Type[] types = persister.getPropertyTypes();
     boolean[] raisesVersion = persister.getPropertyVersionability();
@@ -148,9 +150,10 @@ final class Changes {
       List<Object> found = new ArrayList<>();
       context.forEachCollectionEntry(
           (collection, entry) -> {
+            CollectionPersister role = entry.getLoadedPersister();
             if (collection.isDirty()
                 && collection.wasInitialized()
-                && entry.getLoadedPersister() instanceof CollectionPersister role
+                && role != null
                 && role.hasOrphanDelete()) {
               Set<Object> kept = Values.identities(Values.loaded(Elements.valuesIn(collection)));
               Values.loaded(Elements.valuesIn(entry.getSnapshot()))

@@ -3,7 +3,6 @@ package io.tenure.internal.spring.lock.jpa;
 import io.tenure.internal.spring.lock.jpa.Elements.Element;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.collection.spi.PersistentCollection;
@@ -31,16 +30,16 @@ final class CollectionRefresh {
   }
 
   /// Reading one collection can load others, which are fresh, so the list is complete first.
-  void refreshAllOf(List<Object> owners, Map<Object, StoredRows.Row> rows) {
+  void refreshAllOf(List<Object> owners, StoredRows rows) {
     List<LoadedCollection> collections =
         owners.stream()
-            .filter(rows::containsKey)
+            .filter(rows::has)
             .flatMap(owner -> LoadedCollection.allOf(call.session, owner).stream())
             .filter(LoadedCollection::hasBeenRead)
             .toList();
     for (LoadedCollection collection : collections) {
       if (collection.persister.isArray()) {
-        refuseIfDifferent(collection, rows.get(collection.owner).copy());
+        refuseIfDifferent(collection, rows.of(collection.owner).copy());
       } else {
         refresh(collection);
       }
@@ -138,6 +137,7 @@ final class CollectionRefresh {
   }
 
   private boolean hasRow(Object entity) {
-    return context.getEntry(entity) instanceof EntityEntry entry && entry.isExistsInDatabase();
+    EntityEntry entry = context.getEntry(entity);
+    return entry != null && entry.isExistsInDatabase();
   }
 }

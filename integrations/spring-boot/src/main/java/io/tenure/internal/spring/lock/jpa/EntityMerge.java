@@ -6,13 +6,14 @@ import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.Type;
+import org.jspecify.annotations.Nullable;
 
 /// Gives an entity the columns that a rival has changed, and keeps the caller's unflushed changes.
 /// Each property counts as a whole, even an embeddable.
 ///
 /// `EntityManager.refresh` is not usable here. It discards changes, also those of children. It
-/// loads lazy collections, whose cascade then undoes the removal of a child. And a missing row marks
-/// the transaction for a rollback.
+/// loads lazy collections, whose cascade then undoes the removal of a child. And a missing row
+/// marks the transaction for a rollback.
 final class EntityMerge {
   private final RefreshedCall call;
   private final SessionFactoryImplementor factory;
@@ -28,7 +29,7 @@ final class EntityMerge {
   private final Object[] stored;
 
   /// What the session has last read or written. The merge updates this very array.
-  private final Object[] known;
+  private final @Nullable Object[] known;
 
   /// False for a read-only entity without a note, whose present values have to stand in.
   private final boolean isKnown;
@@ -59,8 +60,10 @@ final class EntityMerge {
         isReadOnly ? call.watch.notes.stateOf(entity) : Optional.of(entry.getLoadedState());
     this.isKnown = state.isPresent();
     this.known = state.orElseGet(own::clone);
-    this.differing = isKnown || !looksLikeCopy() ? values.differences(types, known, stored) : List.of();
-    this.rivals = differing.stream().filter(i -> !Values.isLarge(stored[i]) && !isRounded(i)).toList();
+    this.differing =
+        isKnown || !looksLikeCopy() ? values.differences(types, known, stored) : List.of();
+    this.rivals =
+        differing.stream().filter(i -> !Values.isLarge(stored[i]) && !isRounded(i)).toList();
     this.callers = differing.isEmpty() ? List.of() : values.differences(types, known, own);
   }
 
@@ -110,8 +113,7 @@ final class EntityMerge {
     // With its old version, Hibernate itself fails a change that the caller has made.
     boolean keepsVersion =
         hasVersionMoved() && (call.isGuarded || new Changes(call.session).raiseVersionOf(entity));
-    List<Integer> kept =
-        callers.stream().filter(i -> !(isReadOnly && rivals.contains(i))).toList();
+    List<Integer> kept = callers.stream().filter(i -> !(isReadOnly && rivals.contains(i))).toList();
     for (int i : differing) {
       if (!(keepsVersion && i == MovedVersion.positionIn(persister)) && !isOwnMutableValue(i)) {
         adopt(i, /* isInPlace= */ !kept.contains(i));

@@ -41,7 +41,8 @@ final class LoadListener implements PreLoadEventListener, ClearEventListener {
     for (EntityManagerFactory bean : factories.values()) {
       if (bean instanceof SessionFactory) {
         SessionFactoryImplementor factory = bean.unwrap(SessionFactoryImplementor.class);
-        LoadListener listener = ADDED.computeIfAbsent(factory.getEventEngine(), _ -> addTo(factory));
+        LoadListener listener =
+            ADDED.computeIfAbsent(factory.getEventEngine(), _ -> addTo(factory));
         if (notesStates) {
           listener.notesStates = true;
         }

@@ -40,7 +40,9 @@ final class LoadNotes {
   }
 
   boolean hasQueryCut(Object entity, String attribute) {
-    return holderOf(entity).map(cutAttributes::get).orElse(Set.of()).contains(attribute);
+    return holderOf(entity)
+        .filter(holder -> cutAttributes.getOrDefault(holder, Set.of()).contains(attribute))
+        .isPresent();
   }
 
   /// Notes the columns of a read-only entity. One that is read again replaces its note.
@@ -60,7 +62,7 @@ final class LoadNotes {
   }
 
   Optional<Object[]> stateOf(Object entity) {
-    return holderOf(entity).map(states::get);
+    return holderOf(entity).flatMap(holder -> Optional.ofNullable(states.get(holder)));
   }
 
   private Optional<EntityHolder> holderOf(PreLoadEvent load) {

@@ -64,7 +64,8 @@ final class MissingRows implements Loan {
     EntityPersister persister = gone.entry().getPersister();
     Values values = Values.exact(persister.getFactory());
     Object[] own = persister.getValues(gone.entity());
-    return gone.entry().getLoadedState() instanceof Object[] known
+    Object[] known = gone.entry().getLoadedState();
+    return known != null
         && (!values.differences(persister.getPropertyTypes(), known, own).isEmpty()
             || gone.collections().stream().anyMatch(LoadedCollection::isChanged));
   }

@@ -6,7 +6,6 @@ import org.hibernate.LockMode;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.persister.entity.EntityPersister;
-import org.jspecify.annotations.Nullable;
 
 /// An entity to which a refresh has given a rival's `@Version`. Hibernate would now let a value
 /// through that was computed from the old state, so the reservation takes over its check.
@@ -31,7 +30,7 @@ final class MovedVersion extends Reservation {
     this.newVersion = entry.getVersion();
   }
 
-  static void giveTo(RefreshedCall call, Object entity, @Nullable Object version) {
+  static void giveTo(RefreshedCall call, Object entity, Object version) {
     PersistenceContext context = call.session.getPersistenceContextInternal();
     EntityEntry old = context.getEntry(entity);
     register(context, entity, old, version);
@@ -45,7 +44,7 @@ final class MovedVersion extends Reservation {
 
   /// Gives an entity a new entry in the session, because an entry's version cannot be set.
   static void register(
-      PersistenceContext context, Object entity, EntityEntry like, @Nullable Object version) {
+      PersistenceContext context, Object entity, EntityEntry like, Object version) {
     context.addEntity(
         entity,
         like.getStatus(),

@@ -103,6 +103,10 @@ final class RefreshedCall {
     List<Object> loaded = loadedEntities();
     List<Object> due =
         isNewLock ? loaded : loaded.stream().filter(watch.outdated::contains).toList();
+    watch.outdated.clear();
+    if (due.isEmpty()) {
+      return;
+    }
     if (due.size() > MANY) {
       warn(
           "more than %d entities were loaded before the lock, and each is read again: load them after the lock, clear the EntityManager between calls, or set refresh = false if the method uses none of them"
@@ -110,9 +114,8 @@ final class RefreshedCall {
     }
     MissingRows missing = new MissingRows(this, loaded);
     lend(missing);
-    watch.outdated.clear();
     try {
-      Map<Object, StoredRows.Row> rows = StoredRows.read(session, due);
+      StoredRows rows = StoredRows.read(session, due);
       boolean hasNewColumns = mergeColumns(due, rows, missing);
       new CollectionRefresh(this, loaded, missing, hasNewColumns).refreshAllOf(due, rows);
     } catch (RuntimeException e) {
@@ -138,15 +141,15 @@ final class RefreshedCall {
   }
 
   /// Returns whether a rival has changed a column. A refusal comes before any entity is touched.
-  private boolean mergeColumns(List<Object> entities, Map<Object, StoredRows.Row> rows, MissingRows missing) {
+  private boolean mergeColumns(List<Object> entities, StoredRows rows, MissingRows missing) {
     List<EntityMerge> merges =
         entities.stream()
-            .filter(rows::containsKey)
-            .map(entity -> new EntityMerge(this, entity, rows.get(entity)))
+            .filter(rows::has)
+            .map(entity -> new EntityMerge(this, entity, rows.of(entity)))
             .filter(EntityMerge::isNeeded)
             .toList();
     merges.forEach(EntityMerge::refuseConflicts);
-    entities.stream().filter(entity -> !rows.containsKey(entity)).forEach(missing::hide);
+    entities.stream().filter(entity -> !rows.has(entity)).forEach(missing::hide);
     merges.forEach(EntityMerge::apply);
     return merges.stream().anyMatch(EntityMerge::hasRival);
   }

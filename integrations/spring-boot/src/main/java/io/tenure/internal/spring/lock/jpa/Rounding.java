@@ -21,22 +21,27 @@ final class Rounding {
     if (written instanceof String text && stored instanceof String kept) {
       return kept.stripTrailing().equals(text.stripTrailing()) || JsonText.isSame(text, kept);
     }
-    if (asDecimal(written) instanceof BigDecimal exact
-        && asDecimal(stored) instanceof BigDecimal kept) {
-      return exact.setScale(kept.scale(), RoundingMode.HALF_UP).equals(kept);
+    return isRounded(asDecimal(written), asDecimal(stored))
+        || isRounded(asTime(written), asTime(stored));
+  }
+
+  private static boolean isRounded(@Nullable BigDecimal exact, @Nullable BigDecimal kept) {
+    return exact != null
+        && kept != null
+        && exact.setScale(kept.scale(), RoundingMode.HALF_UP).compareTo(kept) == 0;
+  }
+
+  private static boolean isRounded(@Nullable Temporal exact, @Nullable Temporal kept) {
+    if (exact == null || kept == null || !kept.isSupported(ChronoField.NANO_OF_SECOND)) {
+      return false;
     }
-    if (asTime(written) instanceof Temporal exact
-        && asTime(stored) instanceof Temporal kept
-        && kept.isSupported(ChronoField.NANO_OF_SECOND)) {
-      // This is the coarsest unit to which a column may have rounded the time.
-      int millis =
-          IntStream.of(1_000, 100, 10)
-              .filter(unit -> kept.get(ChronoField.NANO_OF_SECOND) % (unit * 1_000_000) == 0)
-              .findFirst()
-              .orElse(2);
-      return Duration.between(exact, kept).abs().toMillis() < millis;
-    }
-    return false;
+    // This is the coarsest unit to which a column may have rounded the time.
+    int millis =
+        IntStream.of(1_000, 100, 10)
+            .filter(unit -> kept.get(ChronoField.NANO_OF_SECOND) % (unit * 1_000_000) == 0)
+            .findFirst()
+            .orElse(2);
+    return Duration.between(exact, kept).abs().toMillis() < millis;
   }
 
   /// A floating-point number does not show its column's scale, which is usually two or more.

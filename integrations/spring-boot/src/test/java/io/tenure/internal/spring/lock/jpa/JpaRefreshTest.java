@@ -9,6 +9,7 @@ import io.tenure.internal.spring.lock.jpa.Shop.Voucher;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
 import io.tenure.testkit.server.StoreServer;
+import java.util.List;
 import org.hibernate.Session;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -73,6 +74,18 @@ class JpaRefreshTest {
       shop.service.locked(() -> {});
       assertThat(shop.entities.find(Line.class, 1L)).isNull();
     });
+  }
+
+  @Test
+  void aCompositeIdIsNoChange() {
+    shop.meanwhile("INSERT INTO Seat (coach, place, price) VALUES (1, 1, 0), (1, 2, 0)");
+    shop.write(() -> {
+      List<Shop.Seat> seats =
+          shop.entities.createQuery("from Seat order by place", Shop.Seat.class).getResultList();
+      shop.meanwhile("DELETE FROM Seat WHERE place = 2; UPDATE Seat SET price = 100");
+      shop.service.locked(() -> seats.getFirst().price += 10);
+    });
+    assertThat(shop.number("SELECT price FROM Seat")).isEqualTo(110);
   }
 
   @Test

@@ -33,7 +33,8 @@ class PartsTest {
 
   static Purchase fetchDrafts(Shop shop) {
     return shop.entities
-        .createQuery("select p from Purchase p join fetch p.lines l where l.price = 0", Purchase.class)
+        .createQuery(
+            "select p from Purchase p join fetch p.lines l where l.price = 0", Purchase.class)
         .getSingleResult();
   }
 
@@ -124,7 +125,9 @@ class PartsTest {
     return Stream.of(
         Named.of("an argument", it -> shop.service.given(it, owner -> owner.lines.clear())),
         Named.of("a lambda", it -> shop.service.locked(() -> it.lines.clear())),
-        Named.of("a bulk delete", it -> shop.service.stock(() -> shop.write(() -> deleteInBulk(List.copyOf(it.lines))))),
+        Named.of(
+            "a bulk delete",
+            it -> shop.service.stock(() -> shop.write(() -> deleteInBulk(List.copyOf(it.lines))))),
         Named.of("a read", it -> shop.service.stock(() -> Hibernate.initialize(it.lines))));
   }
 
@@ -173,7 +176,8 @@ class PartsTest {
             shop.write(() -> {
               Purchase purchase =
                   shop.entities
-                      .createQuery("from Purchase p join fetch p.tags t where t = 'gift'", Purchase.class)
+                      .createQuery(
+                          "from Purchase p join fetch p.tags t where t = 'gift'", Purchase.class)
                       .getSingleResult();
               shop.service.locked(() -> {});
               purchase.tags.add("own");
@@ -202,7 +206,8 @@ class PartsTest {
           join fetch p.lines l join p.remarks r where r.stars = 5                   | ""
           """)
   void onlyConditionsOnTheFetchedElementsCutACollection(String clauses, String cut) {
-    assertThat(String.join(",", PartialFetches.attributesCutBy("from Purchase p " + clauses).toList()))
+    assertThat(
+            String.join(",", PartialFetches.attributesCutBy("from Purchase p " + clauses).toList()))
         .isEqualTo(cut);
   }
 }

@@ -15,6 +15,7 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
+import jakarta.persistence.IdClass;
 import jakarta.persistence.JoinColumn;
 import jakarta.persistence.Lob;
 import jakarta.persistence.ManyToOne;
@@ -109,6 +110,7 @@ public final class Shop implements AutoCloseable {
   static class Line {
     @Id long id;
     @Version int version;
+
     @ColumnDefault("0")
     int price;
 
@@ -264,6 +266,16 @@ public final class Shop implements AutoCloseable {
     }
   }
 
+  @Entity(name = "Seat")
+  @IdClass(SeatId.class)
+  static class Seat {
+    @Id int coach;
+    @Id int place;
+    int price;
+  }
+
+  record SeatId(int coach, int place) {}
+
   /// It does not roll a transaction back.
   static final class Declined extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -321,11 +333,13 @@ public final class Shop implements AutoCloseable {
                       Total.class,
                       Voucher.class,
                       Rate.class,
+                      Seat.class,
                       Account.class,
                       Card.class)
                   .map(Class::getName)
                   .toArray(String[]::new)));
-      factory.setJpaPropertyMap(Map.of(
+      factory.setJpaPropertyMap(
+          Map.of(
               "hibernate.hbm2ddl.auto", "create-only",
               "hibernate.generate_statistics", "true",
               "hibernate.session.events.log", "false"));
@@ -382,7 +396,15 @@ public final class Shop implements AutoCloseable {
   }
 
   void deleteAll() {
-    Stream.of("Voucher_codes", "Voucher", "Rate", "Line", "Remark", "Purchase_tags", "Purchase")
+    Stream.of(
+            "Voucher_codes",
+            "Voucher",
+            "Rate",
+            "Seat",
+            "Line",
+            "Remark",
+            "Purchase_tags",
+            "Purchase")
         .forEach(table -> meanwhile("DELETE FROM " + table));
   }
 
