@@ -76,8 +76,14 @@ class ConflictsTest {
             "UPDATE Account_steps SET steps = CASE steps WHEN 'a' THEN 'b' ELSE 'a' END",
             1,
             true),
-        new Edit("steps", it -> it.steps.set(1, "own"), "UPDATE Account_steps SET steps = 'new' WHERE steps = 'a'", 2, true),
-new Edit("labels", it -> it.labels.clear(), "UPDATE Account_labels SET labels = 'new'", 0, true),
+        new Edit(
+            "steps",
+            it -> it.steps.set(1, "own"),
+            "UPDATE Account_steps SET steps = 'new' WHERE steps = 'a'",
+            2,
+            true),
+        new Edit(
+            "labels", it -> it.labels.clear(), "UPDATE Account_labels SET labels = 'new'", 0, true),
         new Edit(
             "settings",
             it -> it.settings.put("own", "1"),

@@ -129,26 +129,28 @@ class GuardedWorkTest {
   }
 
   @Test
-void norDoesTheWorkThatHasRefreshed() {
-  shop.inView(purchase -> {
-    shop.meanwhile("UPDATE Purchase SET total = 100, version = 1");
-    assertThatThrownBy(() -> guarded(shop, () -> purchase.total = 10)).isInstanceOf(OptimisticLockingFailureException.class);
-  });
-}
+  void norDoesTheWorkThatHasRefreshed() {
+    shop.inView(purchase -> {
+      shop.meanwhile("UPDATE Purchase SET total = 100, version = 1");
+      assertThatThrownBy(() -> guarded(shop, () -> purchase.total = 10))
+          .isInstanceOf(OptimisticLockingFailureException.class);
+    });
+  }
 
-@Test
-void theCallerKeepsADeletedEntityWhoseChangeStillFails() {
-  shop.inEmptyView(() -> {
-    Remark remark = shop.entities.find(Remark.class, 1L);
-    shop.meanwhile("DELETE FROM Remark");
-    guarded(shop, () -> assertThat(shop.entities.contains(remark)).isFalse());
-    assertThat(shop.entities.contains(remark)).isTrue();
-    assertThatThrownBy(() -> shop.write(() -> remark.stars++)).isInstanceOf(OptimisticLockingFailureException.class);
-  });
-}
+  @Test
+  void theCallerKeepsADeletedEntityWhoseChangeStillFails() {
+    shop.inEmptyView(() -> {
+      Remark remark = shop.entities.find(Remark.class, 1L);
+      shop.meanwhile("DELETE FROM Remark");
+      guarded(shop, () -> assertThat(shop.entities.contains(remark)).isFalse());
+      assertThat(shop.entities.contains(remark)).isTrue();
+      assertThatThrownBy(() -> shop.write(() -> remark.stars++))
+          .isInstanceOf(OptimisticLockingFailureException.class);
+    });
+  }
 
-@Test
-void aPartIsLeftAlone() {
+  @Test
+  void aPartIsLeftAlone() {
     rivalAddsLine(shop);
     shop.inEmptyView(() -> {
       Purchase purchase = PartsTest.fetchDrafts(shop);

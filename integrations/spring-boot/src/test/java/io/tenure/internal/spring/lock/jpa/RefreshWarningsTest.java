@@ -67,19 +67,19 @@ class RefreshWarningsTest {
   }
 
   @Test
-void manyReadOnlyEntitiesThatAgreeGetOnlyTheWarningAboutTheirNumber() {
-  try (Shop shop = shop()) {
-    shop.meanwhile("INSERT INTO Rate (id, amount) SELECT x, 1 FROM SYSTEM_RANGE(1, 201)");
-    shop.write(() -> {
-      shop.entities.createQuery("from Rate").getResultList();
-      shop.service.stock(() -> {});
-    });
-    assertThat(warnings(shop)).singleElement().asString().contains("more than 200 entities");
+  void manyReadOnlyEntitiesThatAgreeGetOnlyTheWarningAboutTheirNumber() {
+    try (Shop shop = shop()) {
+      shop.meanwhile("INSERT INTO Rate (id, amount) SELECT x, 1 FROM SYSTEM_RANGE(1, 201)");
+      shop.write(() -> {
+        shop.entities.createQuery("from Rate").getResultList();
+        shop.service.stock(() -> {});
+      });
+      assertThat(warnings(shop)).singleElement().asString().contains("more than 200 entities");
+    }
   }
-}
 
-@Test
-void aChangeInMemoryGivesWayToARivalsWithAWarning() {
+  @Test
+  void aChangeInMemoryGivesWayToARivalsWithAWarning() {
     try (Shop shop = shop()) {
       shop.write(() -> {
         Purchase purchase =
