@@ -1,129 +1,169 @@
 package io.tenure.internal.spring.lock.jpa;
 
-import java.lang.reflect.Array;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Deque;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
+import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.engine.spi.Status;
+import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
-import org.hibernate.type.CollectionType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 
-/// A copy of an entity's unflushed changes, with which further changes can be recognized.
+/// The unflushed changes of a session. An instance serves one moment, because it looks for orphans
+/// only once.
 final class Changes {
-  /// @param place the index of a property, the key or position of an element, or a set's role
-  private record Change(Object place, Type type, @Nullable Object copy) {}
-
   private final SessionImplementor session;
-  private final boolean isRemoved;
-  private final List<Change> changes = new ArrayList<>();
+  private final PersistenceContext context;
+  private final Values values;
+  private @Nullable Set<Object> orphans;
 
-  Changes(SessionImplementor session, Object entity, EntityEntry entry, boolean isRemoved) {
+  Changes(SessionImplementor session) {
     this.session = session;
-    this.isRemoved = isRemoved;
-    Object[] stored = entry.getLoadedState();
-    if (isRemoved || stored == null) {
-      return;
+    this.context = session.getPersistenceContextInternal();
+    this.values = Values.exact(session.getFactory());
+  }
+
+  /// Nobody else can have changed a row that this transaction has written or locked.
+  static boolean isLockedByTransaction(EntityEntry entry) {
+    return entry.getLockMode().greaterThan(LockMode.OPTIMISTIC_FORCE_INCREMENT);
+  }
+
+  /// Returns whether an entity has left the session, or will with the next flush.
+  boolean remove(Object entity) {
+    return !isManaged(entity) || orphans().contains(entity);
+  }
+
+  boolean raiseVersionOf(Object entity) {
+    return isChanged(entity, /* isForVersion= */ true);
+  }
+
+  /// Returns what tells whether a later moment has other changes to an entity than this one.
+  ///
+  /// @param isForVersion whether only those changes count that raise the version
+  Predicate<Changes> laterChangeOf(Object entity, boolean isForVersion) {
+    if (remove(entity)) {
+      return _ -> false;
     }
-    EntityPersister persister = entry.getPersister();
+    EntityPersister persister = context.getEntry(entity).getPersister();
     Type[] types = persister.getPropertyTypes();
-    Object[] values = persister.getValues(entity);
-    for (int i = 0; i < types.length; i++) {
-      // The inverse side of an association does not count for the version.
-      if (Values.isPlaceholder(values[i])
-          || (types[i].isCollectionType() && !persister.getPropertyVersionability()[i])) {
-        continue;
-      }
-      // Only the elements of a new collection count, because Hibernate may wrap or copy it.
-      boolean isNewCollection =
-          types[i].isCollectionType()
-              && values[i] != null
-              && LoadedCollection.of(session, new Values.Part(types[i], values[i])).isEmpty();
-      if (!isNewCollection
-          && (Values.isPlaceholder(stored[i]) || !types[i].isSame(stored[i], values[i]))) {
-        add(i, types[i], values[i]);
-      }
-      LoadedCollection.changedIn(session, types[i], values[i])
-          .forEach(part -> addElements((CollectionType) part.type(), part.value()));
-    }
+    Object[] own = persister.getValues(entity);
+    List<Predicate<@Nullable Object>> properties =
+        IntStream.range(0, types.length).mapToObj(i -> laterChangeOf(types[i], own[i])).toList();
+    List<BooleanSupplier> collections =
+        LoadedCollection.inUseBy(session, entity).map(LoadedCollection::laterChange).toList();
+    BooleanSupplier differs =
+        () -> {
+          Object[] now = persister.getValues(entity);
+          return IntStream.range(0, now.length).anyMatch(i -> properties.get(i).test(now[i]))
+              || collections.stream().anyMatch(BooleanSupplier::getAsBoolean);
+        };
+    return later ->
+        later.orphans().contains(entity)
+            || (later.isChanged(entity, isForVersion)
+                && (!isManaged(entity) || differs.getAsBoolean()));
   }
 
-  private void addElements(CollectionType type, Object collection) {
-    changes.add(new Change(type.getRole(), type, null));
-    if (!Hibernate.isInitialized(collection)) {
-      return;
+  private Predicate<@Nullable Object> laterChangeOf(Type type, @Nullable Object value) {
+    // A merge replaces an unsaved entity or a new collection with a copy, which is no change.
+    if (isUnsaved(type, value)) {
+      return now -> now == null || (now != value && isUnsaved(type, now));
     }
-    Type elementType = type.getElementType(session.getFactory());
-    if (collection instanceof Map<?, ?> map) {
-      map.forEach((key, value) -> add(Objects.requireNonNullElse(key, ""), elementType, value));
-    } else if (collection instanceof Set<?> set) {
-      set.forEach(element -> add(type.getRole(), elementType, element));
-    } else {
-      Object array = collection instanceof Collection<?> all ? all.toArray() : collection;
-      for (int i = 0; i < Array.getLength(array); i++) {
-        add(i, elementType, Array.get(array, i));
-      }
+    if (type.isCollectionType()) {
+      return now -> now != value;
     }
+    Object before = values.copy(type, value);
+    return now -> !values.isSame(type, before, now);
   }
 
-  /// Leaves out a mutable value without `equals`, which would always seem to have changed.
-  private void add(Object place, Type type, @Nullable Object value) {
-    Object copy = type.deepCopy(value, session.getFactory());
-    if (type.isSame(copy, value)) {
-      changes.add(new Change(place, type, copy));
-    }
-  }
-
-  boolean isEmpty() {
-    return !isRemoved && changes.isEmpty();
-  }
-
-  /// A merge replaces each unsaved entity with a managed copy, which is no further change.
-  boolean isSame(Changes later) {
-    if (isRemoved != later.isRemoved || changes.size() != later.changes.size()) {
+  private boolean isUnsaved(Type type, @Nullable Object value) {
+    if (value == null || Values.isPlaceholder(value)) {
       return false;
     }
-    Deque<Change> unmatched = new ArrayDeque<>(later.changes);
-    List<Change> replaced = new ArrayList<>();
-    for (Change change : changes) {
-      if (!take(unmatched, change, other -> change.type.isSame(change.copy, other.copy))) {
-        if (!isUnsaved(change)) {
-          return false;
-        }
-        replaced.add(change);
-      }
-    }
-    return replaced.stream()
-        .allMatch(
-            change -> take(unmatched, change, other -> other.copy != null && !isUnsaved(other)));
+    return type.isEntityType()
+        ? Hibernate.isInitialized(value) && !context.isEntryFor(Hibernate.unproxy(value))
+        : type.isCollectionType() && !(value instanceof PersistentCollection);
   }
 
-  private static boolean take(Deque<Change> candidates, Change change, Predicate<Change> matches) {
-    for (Iterator<Change> each = candidates.iterator(); each.hasNext(); ) {
-      Change other = each.next();
-      if (change.place.equals(other.place) && change.type == other.type && matches.test(other)) {
-        each.remove();
-        return true;
-      }
-    }
-    return false;
+  private boolean isManaged(Object entity) {
+    EntityEntry entry = context.getEntry(entity);
+    return entry != null
+        && (entry.getStatus() == Status.MANAGED || entry.getStatus() == Status.READ_ONLY);
   }
 
-  private boolean isUnsaved(Change change) {
-    Object value = change.copy;
-    return change.type.isEntityType()
-        && value != null
-        && Hibernate.isInitialized(value)
-        && session.getPersistenceContextInternal().getEntry(Hibernate.unproxy(value)) == null;
+  private boolean isChanged(Object entity, boolean isForVersion) {
+    EntityEntry entry = context.getEntry(entity);
+    if (entry == null || entry.getLoadedState() == null) {
+      return false;
+    }
+    Object[] known = entry.getLoadedState();
+    EntityPersister persister = entry.getPersister();
+    Type[] types = persister.getPropertyTypes();
+    boolean[] raisesVersion = persister.getPropertyVersionability();
+    Object[] own = persister.getValues(entity);
+    return entry.getStatus() == Status.DELETED
+        || dirtyProperties(entity, entry)
+            .filter(i -> !isForVersion || raisesVersion[i])
+            .anyMatch(i -> !values.isSame(types[i], known[i], own[i]))
+        || IntStream.range(0, types.length)
+            .filter(i -> raisesVersion[i])
+            .anyMatch(i -> hasChangedCollection(entity, types[i], known[i], own[i]));
+  }
+
+  /// Returns what a flush would write, which includes each mutable value without `equals`.
+  private IntStream dirtyProperties(Object entity, EntityEntry entry) {
+    EntityPersister persister = entry.getPersister();
+    Type[] types = persister.getPropertyTypes();
+    Object[] known = entry.getLoadedState();
+    Object[] own = persister.getValues(entity);
+    // Before the cascade, Hibernate 7 overlooks an unsaved entity, and Hibernate 6.6 throws.
+    int[] unsaved =
+        IntStream.range(0, types.length)
+            .filter(i -> types[i].isEntityType() && own[i] != known[i])
+            .filter(i -> isUnsaved(types[i], own[i]))
+            .toArray();
+    IntStream.of(unsaved).forEach(i -> own[i] = known[i]);
+    int[] dirty = persister.findDirty(own, known, entity, session);
+    return IntStream.concat(
+        IntStream.of(unsaved).filter(i -> persister.getPropertyUpdateability()[i]),
+        dirty == null ? IntStream.empty() : IntStream.of(dirty));
+  }
+
+  private boolean hasChangedCollection(
+      Object entity, Type type, @Nullable Object known, @Nullable Object own) {
+    boolean isReplaced = type.isCollectionType() && own != known && !Values.isPlaceholder(known);
+    return isReplaced
+        || LoadedCollection.in(session, entity, type, own).anyMatch(LoadedCollection::isChanged);
+  }
+
+  /// Returns the entities that the next flush deletes because they have left their collections.
+  private Set<Object> orphans() {
+    if (orphans == null) {
+      List<Object> found = new ArrayList<>();
+      context.forEachCollectionEntry(
+          (collection, entry) -> {
+            CollectionPersister role = entry.getLoadedPersister();
+            if (collection.isDirty()
+                && collection.wasInitialized()
+                && role != null
+                && role.hasOrphanDelete()) {
+              Set<Object> kept = Values.identities(Values.loaded(Elements.valuesIn(collection)));
+              Values.loaded(Elements.valuesIn(entry.getSnapshot()))
+                  .filter(child -> !kept.contains(child))
+                  .forEach(found::add);
+            }
+          },
+          /* concurrent= */ false);
+      orphans = Values.identities(found.stream());
+    }
+    return orphans;
   }
 }

@@ -1,180 +1,143 @@
 package io.tenure.internal.spring.lock.jpa;
 
-import static java.util.Objects.requireNonNull;
-
-import java.util.ArrayDeque;
+import io.tenure.internal.spring.lock.jpa.Elements.Element;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
-import java.util.stream.IntStream;
-import org.hibernate.Hibernate;
+import java.util.stream.Stream;
 import org.hibernate.collection.spi.PersistentCollection;
-import org.hibernate.engine.spi.CollectionEntry;
-import org.hibernate.engine.spi.CollectionKey;
+import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
-import org.hibernate.engine.spi.SessionImplementor;
-import org.hibernate.persister.collection.CollectionPersister;
-import org.hibernate.type.Type;
-import org.jspecify.annotations.Nullable;
 
-/// Gives a loaded collection the rows of the database, in place because the application may hold
-/// it. If its rows are unchanged, it is not touched, so a loop over it can call locked methods.
-record CollectionRefresh(
-    SessionImplementor session,
-    PersistentCollection<?> held,
-    CollectionEntry entry,
-    CollectionPersister persister,
-    Type elementType) {
-  @SuppressWarnings("unchecked")
-  void run(LoadedCollection loaded, Leftovers leftovers, Set<Object> known) {
-    PersistentCollection<?> fresh = read();
-    List<?> before = loaded.elements().toList();
-    boolean isReplaced;
-    if (held instanceof Map<?, ?> map) {
-      isReplaced = updateMap((Map<Object, Object>) map, (Map<Object, Object>) fresh);
-    } else if (persister.hasIndex()) {
-      isReplaced = updateList((List<Object>) held, (List<Object>) fresh);
+/// Compares the loaded collections with their rows, and decides for each one that differs whether
+/// it is merged, or the method borrows another, or the call is refused.
+final class CollectionRefresh {
+  private final RefreshedCall call;
+  private final PersistenceContext context;
+  private final Set<Object> loaded;
+  private final MissingRows missing;
+  private final boolean hasNewColumns;
+
+  /// @param loaded all entities that the session had before the refresh
+  /// @param hasNewColumns whether an element of a set may have got another hash code
+  CollectionRefresh(
+      RefreshedCall call, List<Object> loaded, MissingRows missing, boolean hasNewColumns) {
+    this.call = call;
+    this.context = call.session.getPersistenceContextInternal();
+    this.loaded = Values.identities(loaded.stream());
+    this.missing = missing;
+    this.hasNewColumns = hasNewColumns;
+  }
+
+  /// Reading one collection can load others, which are fresh, so the list is complete first.
+  void refreshAllOf(List<Object> owners, StoredRows rows) {
+    List<LoadedCollection> collections =
+        owners.stream()
+            .filter(rows::has)
+            .flatMap(owner -> LoadedCollection.allOf(call.session, owner).stream())
+            .filter(LoadedCollection::hasBeenRead)
+            .toList();
+    for (LoadedCollection collection : collections) {
+      if (collection.persister.isArray()) {
+        refuseIfDifferent(collection, rows.of(collection.owner).copy());
+      } else {
+        refresh(collection);
+      }
+    }
+  }
+
+  /// An array cannot change its size. Nor can it be read again, because Hibernate would put the new
+  /// one into the owner. But the owner's copy has it.
+  private void refuseIfDifferent(LoadedCollection array, Object copyOfOwner) {
+    Object stored = array.persister.getAttributeMapping().getValue(copyOfOwner);
+    if (stored == null || Values.isPlaceholder(stored)) {
+      return; // With bytecode enhancement, the attribute can be lazy.
+    }
+    Values rounded = Values.rounded(call.session.getFactory());
+    if (!array.elements.match(array.known(), array.elements.in(stored), rounded)) {
+      throw call.conflict(array.name());
+    }
+  }
+
+  private void refresh(LoadedCollection collection) {
+    boolean isPart = isPart(collection);
+    // The cascade of a flush would insert a hidden entity again.
+    if (isPart && (call.isGuarded || collection.isChanged()) && !missing.areIn(collection)) {
+      return;
+    }
+    PersistentCollection<?> rows = collection.readRows();
+    if (agrees(collection, rows)) {
+      call.watch.allow(collection.held);
+    } else if (staysWithCaller(collection, isPart) && BorrowedCollection.canReplace(collection)) {
+      lendInstead(collection, rows, isPart);
+    } else if (collection.canBeFilled() && collection.isInUse()) {
+      new CollectionMerge(call, collection, rows).apply();
+      reserveNewElements(collection);
     } else {
-      isReplaced = updateUnindexed((Collection<Object>) held, (Collection<Object>) fresh);
-    }
-    if (isReplaced) {
-      Set<Object> kept = Values.identities(loaded.elements());
-      before.stream()
-          .filter(element -> !kept.contains(element))
-          .forEach(element -> leftovers.watchValue(loaded.role(), elementType, element));
-      kept.stream()
-          .filter(element -> element != null && elementType.isEntityType())
-          .map(Hibernate::unproxy)
-          .filter(element -> !known.contains(element))
-          .forEach(element -> ReservedEntities.added(session, element));
-    }
-    entry.postInitialize(held, session);
-  }
-
-  boolean rowsMatchSnapshot() {
-    PersistentCollection<?> fresh = read();
-    if (fresh instanceof Map<?, ?> rows) {
-      return entry.getSnapshot() instanceof Map<?, ?> known && isSameMap(known, rows);
-    }
-    List<?> known = LoadedCollection.storedElements(entry);
-    List<?> rows = new ArrayList<>((Collection<?>) fresh);
-    Map<Integer, Deque<Object>> unmatched = byHash(known);
-    return known.size() == rows.size()
-        && (persister.hasIndex()
-            ? IntStream.range(0, rows.size()).allMatch(i -> isSame(known.get(i), rows.get(i)))
-            : rows.stream().allMatch(row -> takeSame(unmatched, row) != null));
-  }
-
-  /// Loads the rows into a second collection, which has the held one's key for that time.
-  private PersistentCollection<?> read() {
-    PersistenceContext context = session.getPersistenceContextInternal();
-    Object id = requireNonNull(entry.getLoadedKey());
-    CollectionKey key = new CollectionKey(persister, id);
-    PersistentCollection<?> fresh =
-        persister.getCollectionSemantics().instantiateWrapper(id, persister, session);
-    fresh.setOwner(held.getOwner());
-    context.removeCollectionByKey(key);
-    try {
-      context.addUninitializedCollection(persister, fresh, id);
-      fresh.forceInitialization();
-      return fresh;
-    } finally {
-      context.removeCollectionEntry(fresh);
-      context.addCollectionByKey(key, held);
+      throw call.conflict(collection.name());
     }
   }
 
-  private boolean updateMap(Map<Object, Object> map, Map<Object, Object> fresh) {
-    if (isSameMap(map, fresh)) {
-      return false;
+  private boolean isPart(LoadedCollection collection) {
+    LoadNotes notes = call.watch.notes;
+    String attribute = collection.persister.getAttributeMapping().getAttributeName();
+    return notes.hasCuts()
+        && Stream.concat(Stream.of(collection.owner), collection.entities())
+            .anyMatch(entity -> notes.hasQueryCut(entity, attribute));
+  }
+
+  private boolean agrees(LoadedCollection collection, PersistentCollection<?> rows) {
+    List<Element> known = collection.known();
+    List<Element> stored = collection.elements.copyOf(rows);
+    // Rounding is no reason for a conflict, but an unchanged collection gets the stored values.
+    boolean hasSameRows =
+        collection.elements.match(known, stored, collection.values)
+            || (collection.isChanged()
+                && collection.elements.match(
+                    known, stored, Values.rounded(call.session.getFactory())));
+    return hasSameRows && !needsRehash(collection);
+  }
+
+  private boolean needsRehash(LoadedCollection collection) {
+    return hasNewColumns
+        && collection.held instanceof Set<?> set
+        && !set.containsAll(new ArrayList<>(set));
+  }
+
+  private boolean staysWithCaller(LoadedCollection collection, boolean isPart) {
+    return isPart
+        || !collection.canBeFilled()
+        || (call.isGuarded && !call.arguments.containOrCapture(collection.held));
+  }
+
+  private void lendInstead(
+      LoadedCollection collection, PersistentCollection<?> rows, boolean isPart) {
+    if (missing.areIn(collection)) {
+      missing.returnAfterCall();
     }
-    Map<Object, Object> wanted = new LinkedHashMap<>();
-    fresh.forEach(
-        (key, value) -> wanted.put(key, isSame(map.get(key), value) ? map.get(key) : value));
-    map.clear();
-    map.putAll(wanted);
-    return true;
-  }
-
-  private boolean isSameMap(Map<?, ?> old, Map<?, ?> fresh) {
-    return old.size() == fresh.size()
-        && fresh.keySet().stream().allMatch(key -> isSame(old.get(key), fresh.get(key)));
-  }
-
-  private boolean updateList(List<Object> list, List<Object> fresh) {
-    List<Object> wanted = new ArrayList<>(fresh);
-    int same = 0;
-    for (int i = 0; i < Math.min(list.size(), wanted.size()); i++) {
-      if (isSame(list.get(i), wanted.get(i))) {
-        wanted.set(i, list.get(i));
-        same++;
-      }
+    BorrowedCollection borrowed = new BorrowedCollection(call.watch, collection, rows);
+    call.lend(borrowed);
+    if (isPart
+        && !call.isGuarded
+        && borrowed.hasMoreRows()
+        && call.arguments.containOrCapture(collection.owner)) {
+      String reason =
+          "a query has fetched only a part of %s, so Tenure cannot tell whether the method means that part or all: pass the id instead of the entity, or pass the elements"
+              .formatted(collection.name());
+      borrowed.forbidReading(call.settings.refusal().apply(reason));
     }
-    return replaceUnless(same == list.size() && same == wanted.size(), list, wanted);
   }
 
-  /// Ignores the order, because a loop over a reordered list would visit elements twice.
-  private boolean updateUnindexed(Collection<Object> collection, Collection<Object> fresh) {
-    Map<Integer, Deque<Object>> unmatched = byHash(collection);
-    List<Object> wanted = new ArrayList<>();
-    int same = 0;
-    for (Object element : fresh) {
-      Object old = takeSame(unmatched, element);
-      same += old == null ? 0 : 1;
-      wanted.add(old == null ? element : old);
+  private void reserveNewElements(LoadedCollection collection) {
+    Set<Object> added =
+        Values.identities(collection.entities().filter(it -> !loaded.contains(it) && hasRow(it)));
+    if (!added.isEmpty()) {
+      call.reserve(new NewElements(collection, added));
     }
-    boolean isCurrent =
-        same == collection.size()
-            && same == wanted.size()
-            // The refresh of a child may have changed its hash code.
-            && (!(collection instanceof Set) || collection.containsAll(wanted));
-    return replaceUnless(isCurrent, collection, wanted);
   }
 
-  /// Leaves out null, which is a gap in an indexed list.
-  private Map<Integer, Deque<Object>> byHash(Collection<?> elements) {
-    Map<Integer, Deque<Object>> groups = new HashMap<>();
-    elements.stream()
-        .filter(Objects::nonNull)
-        .forEach(each -> groups.computeIfAbsent(hash(each), _ -> new ArrayDeque<>()).add(each));
-    return groups;
-  }
-
-  private @Nullable Object takeSame(Map<Integer, Deque<Object>> unmatched, Object element) {
-    Deque<Object> candidates = unmatched.getOrDefault(hash(element), new ArrayDeque<>());
-    for (Iterator<Object> each = candidates.iterator(); each.hasNext(); ) {
-      Object candidate = each.next();
-      if (isSame(candidate, element)) {
-        each.remove();
-        return candidate;
-      }
-    }
-    return null;
-  }
-
-  private static boolean replaceUnless(
-      boolean isCurrent, Collection<Object> collection, List<Object> wanted) {
-    if (!isCurrent) {
-      collection.clear();
-      collection.addAll(wanted);
-    }
-    return !isCurrent;
-  }
-
-  private int hash(Object element) {
-    return elementType.isAssociationType()
-        ? System.identityHashCode(element)
-        : elementType.getHashCode(element);
-  }
-
-  private boolean isSame(@Nullable Object old, @Nullable Object fresh) {
-    return old == null ? fresh == null : (fresh != null && elementType.isSame(old, fresh));
+  private boolean hasRow(Object entity) {
+    EntityEntry entry = context.getEntry(entity);
+    return entry != null && entry.isExistsInDatabase();
   }
 }
