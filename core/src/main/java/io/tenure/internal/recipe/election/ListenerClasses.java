@@ -22,7 +22,8 @@ final class ListenerClasses {
     Class<?> proxied = type.getSuperclass();
     return type.getName().contains(SPRING_SUBCLASS)
         && !Modifier.isAbstract(proxied.getModifiers())
-        && (mayImplement(proxied, "elected", Lease.class) || mayImplement(proxied, "lost", Lease.class, LossReason.class))
+        && (mayImplement(proxied, "elected", Lease.class)
+            || mayImplement(proxied, "lost", Lease.class, LossReason.class))
         && !mayImplement(proxied, "resigning", Lease.class)
         && !mayImplement(proxied, "released", Lease.class);
   }

@@ -216,7 +216,8 @@ class RedivisionTest extends ShardsFixture {
     one.service().close();
 
     assertThat(startShards("two", 1).map()).containsOnly("-");
-    assertThat(events(TaskFailed.class).getFirst().cause()).hasMessageContaining("permission denied");
+    assertThat(events(TaskFailed.class).getFirst().cause())
+        .hasMessageContaining("permission denied");
   }
 
   @Test

@@ -197,7 +197,8 @@ class RepeatedForwardTest extends ServiceFixture {
         _ -> {
           throw refusalOfModule("java.net.http");
         };
-    CompletableFuture<String> call = inThread(() -> two.service().route(DAY, (_, _) -> "", refused));
+    CompletableFuture<String> call =
+        inThread(() -> two.service().route(DAY, (_, _) -> "", refused));
     two.service().close();
     assertThat(problems(two.client())).isEmpty();
 

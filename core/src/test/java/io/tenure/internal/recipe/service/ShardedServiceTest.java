@@ -174,7 +174,8 @@ class ShardedServiceTest extends ShardsFixture {
     Lease healthy = two.lease(2);
     turns.pass(Duration.ofSeconds(50));
     assertThat(one.map()).containsExactly("here", "here", "two", "here");
-    assertThat(problems(two.client())).anyMatch(it -> it.contains("'plane/4/3' has failed to open"));
+    assertThat(problems(two.client()))
+        .anyMatch(it -> it.contains("'plane/4/3' has failed to open"));
 
     turns.pass(MINUTE);
     assertThat(one.map()).containsExactly("here", "here", "two", "two");

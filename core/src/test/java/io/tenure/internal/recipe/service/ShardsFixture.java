@@ -16,7 +16,8 @@ abstract class ShardsFixture extends ServiceFixture {
   /// This store shows a member its entry before it answers, so the member looks again a bit later.
   private static final Duration JOINING = Duration.ofMillis(100);
 
-  record Owner(CoordinationClient client, LeaderLatch latch, ShardedService<Shard> service, int shards) {
+  record Owner(
+      CoordinationClient client, LeaderLatch latch, ShardedService<Shard> service, int shards) {
     /// Returns "here", or the address to which the shard's calls are forwarded.
     String ask(int shard, Duration timeout) throws InterruptedException {
       return service.route(key(shard, shards), timeout, (_, _) -> "here", address -> address);
@@ -80,8 +81,7 @@ abstract class ShardsFixture extends ServiceFixture {
   final Owner startShards(String name, int shards, ShardedService.Opening<Shard> opening) {
     CoordinationClient client = client(name);
     LeaderLatch latch = client.leaderLatch("plane");
-    ShardedService<Shard> service =
-        ShardedService.start(latch, shards, name, MINUTE, opening);
+    ShardedService<Shard> service = ShardedService.start(latch, shards, name, MINUTE, opening);
     turns.pass(JOINING);
     return new Owner(client, latch, service, shards);
   }

@@ -200,10 +200,13 @@ class SuccessionTest extends ServiceFixture {
             call.completeExceptionally(e);
           }
         };
-    ((QueuedLatch) one.latch()).context().lane.execute(() -> {
-      Thread.ofPlatform().start(resignAndCall);
-      call.exceptionally(_ -> "").join();
-    });
+    ((QueuedLatch) one.latch())
+        .context()
+        .lane
+        .execute(() -> {
+          Thread.ofPlatform().start(resignAndCall);
+          call.exceptionally(_ -> "").join();
+        });
 
     assertThat(call.exceptionNow()).isInstanceOf(NoLeaderException.class);
   }
