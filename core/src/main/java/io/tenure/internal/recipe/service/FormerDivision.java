@@ -47,8 +47,8 @@ final class FormerDivision {
   private final String key;
 
   /// This replica's openings wait here, because a long wait for its own lock looks like a deadlock.
-  private final AtomicReference<CompletableFuture<Void>> turns =
-      new AtomicReference<>(CompletableFuture.completedFuture(null));
+  private final AtomicReference<CompletableFuture<?>> turns =
+      new AtomicReference<>(CompletableFuture.completedFuture(true));
 
   /// Prepares the openings of a service with this number of shards, or 0 for one leader.
   FormerDivision(QueueContext context, String service, int shards) {
@@ -74,7 +74,7 @@ final class FormerDivision {
       TaskTerm term, Callable<Optional<OpenState<S>>> opening) throws Exception {
     if (count(read(term)) != shards) {
       CompletableFuture<Void> over = new CompletableFuture<>();
-      CompletableFuture<Void> ahead = turns.getAndUpdate(it -> CompletableFuture.allOf(it, over));
+      CompletableFuture<?> ahead = turns.getAndUpdate(it -> CompletableFuture.allOf(it, over));
       // An opening that exceeds its time limit may never return.
       term.onInterrupt(() -> over.complete(null));
       try {

@@ -61,14 +61,16 @@ final class OwnEntry implements Announcer {
   }
 
   void publish() {
-    if (latch instanceof QueuedLatch candidate) {
+    QueuedLatch candidate = latch;
+    if (candidate != null) {
       candidate.announce(this);
     }
   }
 
   /// Returns the revision of this replica's entry, if it is in the store.
   OptionalLong revision() {
-    return latch instanceof QueuedLatch candidate ? candidate.revision() : OptionalLong.empty();
+    QueuedLatch candidate = latch;
+    return candidate != null ? candidate.revision() : OptionalLong.empty();
   }
 
   /// Returns whether an entry is this replica's, or that of a predecessor at its address.
