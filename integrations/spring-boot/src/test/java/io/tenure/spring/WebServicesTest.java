@@ -25,11 +25,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.LazyInitializationBeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.test.context.ContextConfiguration;
+import org.springframework.test.context.TestContextManager;
+import org.springframework.test.context.TestPropertySource;
 
 /// When the services of [WebServices] take part, and at which address. A bean imitates the server.
 class WebServicesTest {
@@ -163,6 +170,50 @@ class WebServicesTest {
           until("it is back", () -> !queue().isEmpty());
           assertThat(context.getBean(Seats.class).ask()).isEqualTo("here");
         });
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  static class WithService {
+    @Bean
+    LeaderService<String> seats(WebServices web, CoordinationClient client) {
+      return web.serve(client.leaderLatch("seats"), LONG, _ -> "here");
+    }
+  }
+
+  @Test
+  void lazyInitializationDoesNotKeepAServiceOut() {
+    starter
+        .withUserConfiguration(WithService.class)
+        .withPropertyValues("tenure.own-url=http://one")
+        .withInitializer(context ->
+            context.addBeanFactoryPostProcessor(new LazyInitializationBeanFactoryPostProcessor()))
+        .run(context -> {
+          assertThat(context.getBeanFactory().containsSingleton("seats")).isTrue();
+          assertThat(publishedAddress()).isEqualTo("http://one");
+        });
+  }
+
+  @ContextConfiguration(classes = WithService.class)
+  @ImportAutoConfiguration(TenureAutoConfiguration.class)
+  @TestPropertySource(properties = {"tenure.store=memory:", "tenure.lease-ttl=10m"})
+  static class UsersTest {}
+
+  @Test
+  void theServiceOfACachedContextLeavesBetweenItsTestClasses() throws Exception {
+    TestContextManager tests = new TestContextManager(UsersTest.class);
+    tests.prepareTestInstance(new UsersTest());
+    List<LeaderLatch> latches =
+        tests.getTestContext().getApplicationContext().getBean(CoordinationClient.class).latches();
+    try {
+      until("it leads", () -> latches.getFirst().isLeader());
+      tests.afterTestClass();
+      until("it has left", () -> !latches.getFirst().isLeader());
+
+      tests.prepareTestInstance(new UsersTest());
+      assertThat(latches.getFirst().await(LONG)).isPresent();
+    } finally {
+      tests.getTestContext().markApplicationContextDirty(null);
+    }
   }
 
   @Test

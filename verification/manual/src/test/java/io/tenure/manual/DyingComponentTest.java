@@ -47,7 +47,7 @@ class DyingComponentTest {
       latch = client.leaderLatch("orders").drainWithin(Duration.ofMinutes(1));
     }
 
-    @SuppressWarnings({"try", "UnusedVariable"}) // The name tells readers what is closed.
+    @SuppressWarnings({"try", "UnusedVariable", "UnnamedVariable"}) // The name helps readers.
     void start() {
       SingletonTask.start(
           latch,

@@ -57,8 +57,16 @@ public final class ServiceLifecycle implements SmartLifecycle {
   public synchronized void stop() {
     isRunning = false;
     if (!context.isClosed()) {
-      services.forEach(RoutedService::holdBack);
+      holdBack();
     }
+  }
+
+  synchronized void holdBack() {
+    services.forEach(RoutedService::holdBack);
+  }
+
+  synchronized void join() {
+    services.forEach(RoutedService::join);
   }
 
   @Override
