@@ -2,7 +2,7 @@ package io.tenure.internal.recipe.service;
 
 /// Where the calls for one shard have to go if this replica does not admit them.
 sealed interface Direction {
-  /// Says who leads, for the message of a call that has waited in vain.
+  /// Says who leads, for the message of a call whose time is up.
   String leader();
 
   /// Another replica serves.
