@@ -83,7 +83,7 @@ final class RefreshedCall {
   void begin(boolean isNewLock) {
     watch.intactReservations().forEach(this::takeOver);
     if (settings.isOn() && (isNewLock || !watch.outdated.isEmpty())) {
-      refresh(isNewLock);
+      Translation.run(session, () -> refresh(isNewLock));
     }
     Changes now = new Changes(session);
     bansOfCaller.forEach((reservation, ban) -> {
@@ -190,10 +190,10 @@ final class RefreshedCall {
     if (session.isTransactionInProgress() && session.getHibernateFlushMode() != FlushMode.MANUAL) {
       watch.refuseForbiddenChanges();
       if (loans.stream().anyMatch(Loan::isChanged)) {
-        session.flush();
+        Translation.run(session, session::flush);
       }
     }
-    loans.forEach(Loan::settle);
+    Translation.run(session, () -> loans.forEach(Loan::settle));
   }
 
   /// Gives the caller its own again. It sends no statement, because the method may have failed.
