@@ -1,9 +1,11 @@
 package io.tenure.internal.spring.lock.jpa;
 
+import io.tenure.internal.spring.KnownBeans;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.stream.Stream;
 import org.hibernate.SessionFactory;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -16,6 +18,7 @@ import org.hibernate.event.spi.PreLoadEvent;
 import org.hibernate.event.spi.PreLoadEventListener;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 
 /// Writes the [LoadNotes] of all sessions of a factory. It sees each row that the application
 /// loads, so it does nothing for most of them. This class is thread-safe.
@@ -30,23 +33,33 @@ final class LoadListener implements PreLoadEventListener, ClearEventListener {
     this.fetches = fetches;
   }
 
-  /// @param notesStates whether to note the columns of read-only entities
-  static synchronized void addTo(ListableBeanFactory beans, boolean notesStates) {
-    Map<String, EntityManagerFactory> factories =
-        BeanFactoryUtils.beansOfTypeIncludingAncestors(
+  /// Leaves out the lazy factories that do not exist yet, because their databases may be down.
+  static void addToCreated(ListableBeanFactory beans, boolean notesStates) {
+    String[] names =
+        BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
             beans,
             EntityManagerFactory.class,
             /* includeNonSingletons= */ false,
             /* allowEagerInit= */ false);
-    for (EntityManagerFactory bean : factories.values()) {
-      if (bean instanceof SessionFactory) {
-        SessionFactoryImplementor factory = bean.unwrap(SessionFactoryImplementor.class);
-        LoadListener listener =
-            ADDED.computeIfAbsent(factory.getEventEngine(), _ -> addTo(factory));
-        if (notesStates) {
-          listener.notesStates = true;
-        }
-      }
+    Stream.of(names)
+        .filter(name -> KnownBeans.isCreated(beans, name))
+        .forEach(name -> addIfFactory(beans.getBean(name), notesStates));
+  }
+
+  /// @param bean any bean. The application may ask a factory bean for its factory directly
+  /// @param notesStates whether to note the columns of read-only entities
+  static void addIfFactory(Object bean, boolean notesStates) {
+    Object provided =
+        bean instanceof EntityManagerFactoryInfo info ? info.getNativeEntityManagerFactory() : bean;
+    if (provided instanceof SessionFactory factory) {
+      addOnce(factory.unwrap(SessionFactoryImplementor.class), notesStates);
+    }
+  }
+
+  private static synchronized void addOnce(SessionFactoryImplementor factory, boolean notesStates) {
+    LoadListener listener = ADDED.computeIfAbsent(factory.getEventEngine(), _ -> addTo(factory));
+    if (notesStates) {
+      listener.notesStates = true;
     }
   }
 
