@@ -37,13 +37,13 @@ final class CollectionRefresh {
             .flatMap(owner -> LoadedCollection.allOf(call.session, owner).stream())
             .filter(LoadedCollection::hasBeenRead)
             .toList();
-    for (LoadedCollection collection : collections) {
-      if (collection.persister.isArray()) {
-        refuseIfDifferent(collection, rows.of(collection.owner).copy());
-      } else {
-        refresh(collection);
-      }
-    }
+    collections.stream()
+        .filter(it -> it.persister.isArray())
+        .forEach(array -> refuseIfDifferent(array, rows.of(array.owner).copy()));
+    List<LoadedCollection> due =
+        collections.stream().filter(it -> !it.persister.isArray() && !isLeftAlone(it)).toList();
+    StoredCollections stored = StoredCollections.read(call.session, due);
+    due.forEach(collection -> refresh(collection, stored.of(collection)));
   }
 
   /// An array cannot change its size. Nor can it be read again, because Hibernate would put the new
@@ -59,13 +59,15 @@ final class CollectionRefresh {
     }
   }
 
-  private void refresh(LoadedCollection collection) {
-    boolean isPart = isPart(collection);
+  private boolean isLeftAlone(LoadedCollection collection) {
     // The cascade of a flush would insert a hidden entity again.
-    if (isPart && (call.isGuarded || collection.isChanged()) && !missing.areIn(collection)) {
-      return;
-    }
-    PersistentCollection<?> rows = collection.readRows();
+    return isPart(collection)
+        && (call.isGuarded || collection.isChanged())
+        && !missing.areIn(collection);
+  }
+
+  private void refresh(LoadedCollection collection, PersistentCollection<?> rows) {
+    boolean isPart = isPart(collection);
     if (agrees(collection, rows)) {
       call.watch.allow(collection.held);
     } else if (staysWithCaller(collection, isPart) && BorrowedCollection.canReplace(collection)) {

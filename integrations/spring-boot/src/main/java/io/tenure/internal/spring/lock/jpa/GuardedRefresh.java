@@ -4,25 +4,25 @@ import io.tenure.Lease;
 import io.tenure.internal.spring.Libraries;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// The refresh for one call of guarded work. Without Hibernate, it does nothing. The work's thread
 /// calls the methods in their order.
 public final class GuardedRefresh implements AutoCloseable {
-  private static final Refresh SETTINGS =
-      new Refresh(
-          /* isOn= */ true,
-          /* isIntended= */ false,
-          _ -> {},
-          reason -> "guarded work is refused: " + reason);
-
-  private final boolean isOn;
+  private final Refresh settings;
   private final Lease lease;
   private final Object work;
   private final List<RefreshedCall> calls = new ArrayList<>();
 
   /// @param work the application's lambda, which may have captured entities
-  public GuardedRefresh(boolean isOn, Lease lease, Object work) {
-    this.isOn = isOn && Libraries.HAS_HIBERNATE;
+  /// @param warnings logs each sentence once
+  public GuardedRefresh(boolean isOn, Lease lease, Object work, Consumer<String> warnings) {
+    this.settings =
+        new Refresh(
+            isOn && Libraries.HAS_HIBERNATE,
+            /* isIntended= */ false,
+            warning -> warnings.accept("guarded work: " + warning),
+            reason -> "guarded work is refused: " + reason);
     this.lease = lease;
     this.work = work;
   }
@@ -39,8 +39,8 @@ public final class GuardedRefresh implements AutoCloseable {
   }
 
   private void begin(boolean isOnMySql) {
-    if (isOn) {
-      for (RefreshedCall call : RefreshedCall.ofGuardedWork(SETTINGS, work)) {
+    if (settings.isOn()) {
+      for (RefreshedCall call : RefreshedCall.ofGuardedWork(settings, work)) {
         if (call.isOnMySql() == isOnMySql) {
           calls.add(call);
           call.beginWith(lease);

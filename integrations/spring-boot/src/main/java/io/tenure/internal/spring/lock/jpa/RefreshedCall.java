@@ -108,9 +108,13 @@ final class RefreshedCall {
       return;
     }
     if (due.size() > MANY) {
+      String remedy =
+          isGuarded
+              ? "load them inside the work, and clear the EntityManager between calls"
+              : "load them after the lock, clear the EntityManager between calls, or set refresh = false if the method uses none of them";
       warn(
-          "more than %d entities were loaded before the lock, and each is read again: load them after the lock, clear the EntityManager between calls, or set refresh = false if the method uses none of them"
-              .formatted(MANY));
+          "more than %d entities were loaded before the lock, and each is read again: %s"
+              .formatted(MANY, remedy));
     }
     MissingRows missing = new MissingRows(this, loaded);
     lend(missing);

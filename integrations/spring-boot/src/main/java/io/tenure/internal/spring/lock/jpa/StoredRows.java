@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 /// Reads the rows of a session's entities into copies, because Hibernate's own snapshot leaves out
 /// embeddables. The copies belong to a second session on the same connection.
 final class StoredRows {
-  private static final int BATCH_SIZE = 200;
+  static final int BATCH_SIZE = 200;
 
   /// Hibernate builds the query of a batch anew each time, which does not pay for a few rows.
-  private static final int FEW = 4;
+  static final int FEW = 4;
 
   /// The associations in the arrays refer to copies.
   ///

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.tenure.internal.spring.lock.jpa.Shop.Purchase;
 import io.tenure.testkit.Eventually;
 import java.lang.ref.WeakReference;
+import java.util.List;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
 import org.hibernate.engine.spi.SessionEventListenerManager;
@@ -44,6 +45,55 @@ class RefreshCostTest {
     shop.write(() -> {
       loadRemarks(entities);
       assertThat(statementsOfLock()).isEqualTo(statements);
+    });
+  }
+
+  private static void storeMorePurchases(int count) {
+    shop.meanwhile(
+        """
+        INSERT INTO Purchase (id, version, total, stamp) SELECT x, 0, 0, 0 FROM SYSTEM_RANGE(2, %1$d);
+        INSERT INTO Purchase_tags SELECT x, x FROM SYSTEM_RANGE(2, %1$d)
+        """
+            .formatted(count));
+  }
+
+  private static List<Purchase> purchasesWith(String collection) {
+    return shop.entities
+        .createQuery(
+            "from Purchase p left join fetch p." + collection + " order by p.id", Purchase.class)
+        .getResultList();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, 2", "400, 4"})
+  void soAreTheCollectionsOfOneRole(int owners, int statements) {
+    storeMorePurchases(owners);
+    shop.inEmptyView(() -> {
+      List<Purchase> purchases = purchasesWith("tags");
+      shop.meanwhile("DELETE FROM Purchase_tags WHERE tags = '2'");
+      shop.meanwhile("INSERT INTO Purchase_tags VALUES (3, 'new')");
+
+      assertThat(statementsOfLock()).isEqualTo(statements);
+      assertThat(purchases.get(1).tags).isEmpty();
+      assertThat(purchases.get(2).tags).containsOnly("3", "new");
+      assertThat(purchases.getLast().tags).containsOnly(String.valueOf(owners));
+      Hibernate.initialize(purchases.getFirst().lines);
+      assertThat(Hibernate.isInitialized(purchases.getLast().lines)).isFalse();
+    });
+  }
+
+  /// Hibernate queues the lazy collections of an element that a batch loads.
+  @Test
+  void aBatchLeavesNothingBehindThatFailsTheNextOne() {
+    storeMorePurchases(20);
+    shop.inEmptyView(() -> {
+      Purchase first = purchasesWith("followUps").getFirst();
+      shop.meanwhile(
+          "INSERT INTO Purchase (id, version, total, stamp, origin) VALUES (21, 0, 0, 0, 1)");
+      shop.service.stock(() -> {});
+      assertThat(first.followUps).singleElement().satisfies(it -> assertThat(it.followUps).isEmpty());
+
+      assertThat(statementsOfLock()).isEqualTo(2);
     });
   }
 

@@ -79,6 +79,22 @@ class RefreshWarningsTest {
   }
 
   @Test
+  void guardedWorkWarnsAboutManyEntitiesToo() {
+    try (Shop shop = shop()) {
+      shop.meanwhile("INSERT INTO Coupon (id) SELECT x FROM SYSTEM_RANGE(1, 201)");
+      shop.inEmptyView(() -> {
+        shop.entities.createQuery("from Coupon").getResultList();
+        GuardedWorkTest.guarded(shop, () -> {});
+      });
+      assertThat(shop.context.getBean(LeaderScheduledTasks.class).problems())
+          .filteredOn(warning -> warning.startsWith("guarded work: more than 200 entities"))
+          .singleElement()
+          .asString()
+          .doesNotContain("refresh = false");
+    }
+  }
+
+  @Test
   void aChangeInMemoryGivesWayToARivalsWithAWarning() {
     try (Shop shop = shop()) {
       shop.write(() -> {

@@ -7,12 +7,14 @@ import io.tenure.spring.WithLock;
 import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.Column;
+import jakarta.persistence.ConstraintMode;
 import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.ForeignKey;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
 import jakarta.persistence.IdClass;
@@ -94,6 +96,10 @@ public final class Shop implements AutoCloseable {
     @OneToMany
     @JoinColumn(name = "purchase")
     Set<Voucher> vouchers = new HashSet<>();
+
+    @OneToMany
+    @JoinColumn(name = "origin", foreignKey = @ForeignKey(ConstraintMode.NO_CONSTRAINT))
+    Set<Purchase> followUps = new HashSet<>();
 
     @PreUpdate
     void stamp() {
