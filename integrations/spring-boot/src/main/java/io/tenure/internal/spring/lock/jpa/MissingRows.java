@@ -41,6 +41,9 @@ final class MissingRows implements Loan {
     if (Changes.isLockedByTransaction(entry)) {
       return; // The transaction itself has made the row invisible, as with a soft delete.
     }
+    if (call.isGuarded && mayFilterRows(entry.getPersister())) {
+      return;
+    }
     if (hidden.isEmpty()) {
       call.watch.checkAtCommit();
     }
@@ -58,6 +61,14 @@ final class MissingRows implements Loan {
         entity,
         entry.getPersister().getEntityName(),
         () -> isChanged(gone) || (isGiven && isSavedAgain(gone)));
+  }
+
+  /// Returns whether a load by id can miss a row that exists, and that the work may restore.
+  private boolean mayFilterRows(EntityPersister type) {
+    return type.hasWhereRestrictions()
+        || type.isAffectedByEnabledFilters(
+            call.session.getLoadQueryInfluencers(), /* onlyApplyForLoadByKeyFilters= */ true)
+        || MissingTables.hasLoader(type);
   }
 
   private boolean isChanged(Hidden gone) {

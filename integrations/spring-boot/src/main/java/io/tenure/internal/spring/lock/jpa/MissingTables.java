@@ -50,7 +50,7 @@ final class MissingTables {
     return isMissing.orElse(false);
   }
 
-  private static boolean hasLoader(EntityPersister type) {
+  static boolean hasLoader(EntityPersister type) {
     return Stream.of(type.getMappedClass().getAnnotations())
         .anyMatch(annotation -> LOADERS.contains(annotation.annotationType().getSimpleName()));
   }

@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.tenure.CoordinationClient;
 import io.tenure.Lease;
+import io.tenure.internal.spring.lock.jpa.Shop.Letter;
 import io.tenure.internal.spring.lock.jpa.Shop.Line;
+import io.tenure.internal.spring.lock.jpa.Shop.Parcel;
 import io.tenure.internal.spring.lock.jpa.Shop.Purchase;
 import io.tenure.internal.spring.lock.jpa.Shop.Remark;
+import io.tenure.internal.spring.lock.jpa.Shop.Voucher;
 import io.tenure.spring.SpringFencingGuard;
 import io.tenure.testkit.server.NeedsStore;
 import io.tenure.testkit.server.Servers;
@@ -210,5 +213,35 @@ class GuardedWorkTest {
       assertThatThrownBy(() -> guarded(shop, () -> remark.stars++))
           .isInstanceOf(OptimisticLockingFailureException.class);
     });
+  }
+
+  @Test
+  void theWorkCanRestoreAnEntityWhoseRowIsOnlyHidden() {
+    shop.meanwhile(
+        """
+        INSERT INTO Letter (id, deleted) VALUES (1, false);
+        INSERT INTO Parcel (id, deleted) VALUES (1, false);
+        INSERT INTO Voucher (id, uses) VALUES (1, 0)
+        """);
+    shop.inEmptyView(() -> {
+      Letter letter = shop.entities.find(Letter.class, 1L);
+      Parcel parcel = shop.entities.find(Parcel.class, 1L);
+      Voucher voucher = shop.entities.find(Voucher.class, 1L);
+      shop.write(() -> {
+        letter.deleted = true;
+        parcel.deleted = true;
+        voucher.uses = 100;
+      });
+      guarded(
+          shop,
+          () -> {
+            letter.deleted = false;
+            parcel.deleted = false;
+            voucher.uses = 1;
+          });
+    });
+    assertThat(shop.number("SELECT count(*) FROM Letter WHERE NOT deleted")).isOne();
+    assertThat(shop.number("SELECT count(*) FROM Parcel WHERE NOT deleted")).isOne();
+    assertThat(shop.number("SELECT uses FROM Voucher")).isOne();
   }
 }

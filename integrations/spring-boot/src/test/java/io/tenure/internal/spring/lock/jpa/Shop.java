@@ -49,6 +49,8 @@ import org.hibernate.annotations.ColumnDefault;
 import org.hibernate.annotations.Filter;
 import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.Immutable;
+import org.hibernate.annotations.SQLRestriction;
+import org.hibernate.annotations.SQLSelect;
 import org.hibernate.stat.Statistics;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -258,6 +260,20 @@ public final class Shop implements AutoCloseable {
     }
   }
 
+  @Entity(name = "Letter")
+  @SQLRestriction("not deleted")
+  static class Letter {
+    @Id long id;
+    boolean deleted;
+  }
+
+  @Entity(name = "Parcel")
+  @SQLSelect(sql = "SELECT * FROM Parcel WHERE id = ? AND NOT deleted")
+  static class Parcel {
+    @Id long id;
+    boolean deleted;
+  }
+
   /// Its callback converts a column in place, as a decryption would.
   @Entity(name = "Rate")
   @Immutable
@@ -338,6 +354,8 @@ public final class Shop implements AutoCloseable {
                       Remark.class,
                       Total.class,
                       Voucher.class,
+                      Letter.class,
+                      Parcel.class,
                       Rate.class,
                       Seat.class,
                       Account.class,
