@@ -28,6 +28,8 @@ final class BorrowedCollection implements Loan {
   /// The refusal if the method must not read the collection.
   private @Nullable String ambiguity;
 
+  private boolean hasMethodReturned;
+
   /// Puts the borrowed collection into the owner.
   BorrowedCollection(Watch watch, LoadedCollection collection, PersistentCollection<?> rows) {
     this.watch = watch;
@@ -88,6 +90,7 @@ final class BorrowedCollection implements Loan {
     if (isTracked()) {
       borrowed.forceInitialization();
     }
+    hasMethodReturned = true;
   }
 
   @Override
@@ -100,17 +103,17 @@ final class BorrowedCollection implements Loan {
       return;
     }
     watch.outdated.add(collection.owner);
-    if (held.isDirty() || borrowed.isDirty()) {
+    if (held.isDirty() || (borrowed.isDirty() && !hasMethodReturned)) {
       watch.forbidChange(borrowed, collection.name(), () -> true);
       return;
     }
-    if (differsFromRows()) {
-      if (!isWrittenByElement()) {
-        return; // Nobody can change a part of it, so the caller keeps the whole.
-      }
-      copyChangesToCaller();
+    if (!isChanged()) {
+      replace(borrowed, held);
+    } else if (canPartTakeChanges()) {
+      moveChangesToCaller();
+    } else {
+      return; // The caller keeps the whole.
     }
-    replace(borrowed, held);
     forbidChange(borrowed);
     if (canCallerChangeItsOwn()) {
       watch.allow(held);
@@ -119,19 +122,37 @@ final class BorrowedCollection implements Loan {
     }
   }
 
+  /// Without a transaction, the changes are still unflushed. Unless the elements own the rows,
+  /// Hibernate might then write the part as a whole.
+  private boolean canPartTakeChanges() {
+    return isWrittenByElement() && (!borrowed.isDirty() || collection.persister.isInverse());
+  }
+
   private boolean isWrittenByElement() {
     return collection.canBeFilled()
         && (held instanceof Map
             || (elements.type.isEntityType() && !collection.persister.hasIndex()));
   }
 
-  private void copyChangesToCaller() {
+  /// What the method has not flushed becomes an unflushed change of the caller's collection.
+  private void moveChangesToCaller() {
+    List<Element> now = elements.in(borrowed);
+    List<Element> flushed = borrowed.isDirty() ? elements.in(borrowed.getStoredSnapshot()) : now;
     Set<@Nullable Object> unseen = new HashSet<>();
     stored.forEach(element -> unseen.add(element.key()));
     known.forEach(element -> unseen.remove(element.key()));
-    collection.fill(
-        elements.in(borrowed).stream().filter(it -> !unseen.contains(it.key())).toList());
+    Elements.Pool removed = elements.pool(flushed, collection.values);
+    now.stream().filter(it -> removed.take(it).isEmpty()).forEach(it -> unseen.remove(it.key()));
+    removed.rest().forEach(element -> unseen.remove(element.key()));
+
+    // Hibernate takes its snapshot when the collection is registered.
+    collection.fill(flushed.stream().filter(it -> !unseen.contains(it.key())).toList());
     held.clearDirty();
+    replace(borrowed, held);
+    if (borrowed.isDirty()) {
+      collection.fill(now.stream().filter(it -> !unseen.contains(it.key())).toList());
+      borrowed.clearDirty();
+    }
   }
 
   /// Hibernate may write a changed list as a whole, and so delete the rows that it lacks.

@@ -115,6 +115,44 @@ class PartsTest {
   }
 
   @Test
+  void theCallerSavesWhatAMethodWithoutATransactionHasAdded() {
+    shop.inEmptyView(() -> {
+      Purchase purchase = fetchDrafts(shop);
+      shop.service.stock(() -> shop.purchase().lines.add(Shop.line(shop.purchase(), 3)));
+      assertThat(purchase.lines).extracting(line -> line.id).containsExactly(1L, 3L);
+      shop.write(() -> shop.entities.merge(purchase));
+    });
+    assertThat(storedLines()).containsOnly(1, 2, 3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2", "2, 1"})
+  void andWhatItHasRemovedInsideOrOutsideThePart(long removed, int kept) {
+    shop.inEmptyView(() -> {
+      Purchase purchase = fetchDrafts(shop);
+      shop.service.stock(() -> shop.purchase().lines.removeIf(line -> line.id == removed));
+      assertThat(purchase.lines).noneMatch(line -> line.id == 2 || line.id == removed);
+      shop.write(() -> {});
+    });
+    assertThat(storedLines()).containsOnly(kept);
+  }
+
+  /// Hibernate would write an empty part by taking all rows from their owner.
+  @Test
+  void ifTheOwnerWritesTheRowsSuchAMethodLeavesTheWholeCollection() {
+    shop.meanwhile("INSERT INTO Voucher (id, uses, purchase) VALUES (1, 0, 1), (2, 5, 1)");
+    shop.inEmptyView(() -> {
+      shop.entities
+          .createQuery("from Purchase p join fetch p.vouchers v where v.uses = 0")
+          .getResultList();
+      shop.service.stock(() -> shop.purchase().vouchers.removeIf(voucher -> voucher.id == 1));
+      shop.write(() -> {});
+    });
+    assertThat(shop.jdbc.queryForList("SELECT id FROM Voucher WHERE purchase = 1", Integer.class))
+        .containsOnly(2);
+  }
+
+  @Test
   void ifTheMethodThrowsAfterAChangeTheCallerCannotCommit() {
     assertThatThrownBy(() -> withDrafts(_ -> shop.declined(() -> shop.purchase().lines.clear())))
         .hasMessageContaining("Purchase.lines cannot be saved");
