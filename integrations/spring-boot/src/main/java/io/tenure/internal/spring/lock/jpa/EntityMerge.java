@@ -98,10 +98,23 @@ final class EntityMerge {
     Values rounded = Values.rounded(factory);
     for (int i : callers) {
       if (rounded.showsAWriter(persister.getAttributeMapping(i), types[i], known[i], stored[i])
-          && values.isConflict(types[i], own[i], stored[i])) {
+          && values.isConflict(types[i], own[i], stored[i])
+          && !mirrorsBulkUpdate(i)) {
         throw call.conflict(nameOf(i));
       }
     }
+  }
+
+  /// An application may repeat its own bulk update in memory. But two equal values can also be two
+  /// deposits, so this needs a version that a rival would have raised. Guarded work also accepts a
+  /// value that is no amount.
+  private boolean mirrorsBulkUpdate(int i) {
+    if (hasVersionMoved() || !Values.rounded(factory).isSame(types[i], own[i], stored[i])) {
+      return false;
+    }
+    boolean isStatus = own[i] instanceof String || own[i] instanceof Enum || own[i] instanceof Boolean;
+    return (persister.isVersioned() && persister.getPropertyVersionability()[i])
+        || (call.isGuarded && isStatus);
   }
 
   void apply() {

@@ -179,9 +179,13 @@ final class RefreshedCall {
 
   /// Returns the refusal for something that both the caller and a rival have changed.
   OptimisticLockingFailureException conflict(String name) {
+    String remedy =
+        isGuarded
+            ? "make such changes inside the work"
+            : "put @WithLock on the method that loads the entity, or make such changes inside the locked method";
     String reason =
-        "%s was loaded or changed before the lock, and differs in the database, so a change could be lost: put @WithLock on the method that loads the entity, or make such changes inside the locked method"
-            .formatted(name);
+        "%s was loaded or changed before the lock, and differs in the database, so a change could be lost: %s. After a bulk update of your own, call EntityManager.refresh"
+            .formatted(name, remedy);
     return new OptimisticLockingFailureException(settings.refusal().apply(reason));
   }
 

@@ -49,6 +49,7 @@ import org.hibernate.annotations.ColumnDefault;
 import org.hibernate.annotations.Filter;
 import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.Immutable;
+import org.hibernate.annotations.OptimisticLock;
 import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.annotations.SQLSelect;
 import org.hibernate.stat.Statistics;
@@ -76,6 +77,11 @@ public final class Shop implements AutoCloseable {
     @Version int version;
     public int total;
     long stamp;
+
+    @OptimisticLock(excluded = true)
+    @ColumnDefault("0")
+    int views;
+
     Address address = new Address();
 
     /// With a value, each flush writes the entity.
