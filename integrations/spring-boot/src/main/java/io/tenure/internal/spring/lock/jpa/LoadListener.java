@@ -18,7 +18,6 @@ import org.hibernate.event.spi.PreLoadEvent;
 import org.hibernate.event.spi.PreLoadEventListener;
 import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
-import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 
 /// Writes the [LoadNotes] of all sessions of a factory. It sees each row that the application
 /// loads, so it does nothing for most of them. This class is thread-safe.
@@ -46,12 +45,9 @@ final class LoadListener implements PreLoadEventListener, ClearEventListener {
         .forEach(name -> addIfFactory(beans.getBean(name), notesStates));
   }
 
-  /// @param bean any bean. The application may ask a factory bean for its factory directly
   /// @param notesStates whether to note the columns of read-only entities
   static void addIfFactory(Object bean, boolean notesStates) {
-    Object provided =
-        bean instanceof EntityManagerFactoryInfo info ? info.getNativeEntityManagerFactory() : bean;
-    if (provided instanceof SessionFactory factory) {
+    if (bean instanceof SessionFactory factory) {
       addOnce(factory.unwrap(SessionFactoryImplementor.class), notesStates);
     }
   }
