@@ -112,7 +112,8 @@ final class EntityMerge {
     if (hasVersionMoved() || !Values.rounded(factory).isSame(types[i], own[i], stored[i])) {
       return false;
     }
-    boolean isStatus = own[i] instanceof String || own[i] instanceof Enum || own[i] instanceof Boolean;
+    boolean isStatus =
+        own[i] instanceof String || own[i] instanceof Enum || own[i] instanceof Boolean;
     return (persister.isVersioned() && persister.getPropertyVersionability()[i])
         || (call.isGuarded && isStatus);
   }

@@ -24,7 +24,8 @@ class LazyFactoryTest {
     @Bean
     @Lazy
     EntityManagerFactory archive(DataSource source) {
-      LocalContainerEntityManagerFactoryBean bean = new Shop.Persistence().entityManagerFactory(source);
+      LocalContainerEntityManagerFactoryBean bean =
+          new Shop.Persistence().entityManagerFactory(source);
       bean.afterPropertiesSet();
       return bean.getObject();
     }

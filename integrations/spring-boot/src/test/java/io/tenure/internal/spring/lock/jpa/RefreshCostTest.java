@@ -91,7 +91,9 @@ class RefreshCostTest {
       shop.meanwhile(
           "INSERT INTO Purchase (id, version, total, stamp, origin) VALUES (21, 0, 0, 0, 1)");
       shop.service.stock(() -> {});
-      assertThat(first.followUps).singleElement().satisfies(it -> assertThat(it.followUps).isEmpty());
+      assertThat(first.followUps)
+          .singleElement()
+          .satisfies(it -> assertThat(it.followUps).isEmpty());
 
       assertThat(statementsOfLock()).isEqualTo(2);
     });
