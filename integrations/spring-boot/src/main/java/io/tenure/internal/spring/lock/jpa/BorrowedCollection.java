@@ -103,7 +103,7 @@ final class BorrowedCollection implements Loan {
       return;
     }
     watch.outdated.add(collection.owner);
-    if (held.isDirty() || (borrowed.isDirty() && !hasMethodReturned)) {
+    if (held.isDirty() || (hasUnflushedChanges() && !hasMethodReturned)) {
       watch.forbidChange(borrowed, collection.name(), () -> true);
       return;
     }
@@ -122,10 +122,18 @@ final class BorrowedCollection implements Loan {
     }
   }
 
+  /// A value that is changed in place does not make its collection dirty.
+  private boolean hasUnflushedChanges() {
+    Object flushed = borrowed.getStoredSnapshot();
+    return borrowed.isDirty()
+        || (flushed != null
+            && !elements.match(elements.in(flushed), elements.copyOf(borrowed), collection.values));
+  }
+
   /// Without a transaction, the changes are still unflushed. Unless the elements own the rows,
   /// Hibernate might then write the part as a whole.
   private boolean canPartTakeChanges() {
-    return isWrittenByElement() && (!borrowed.isDirty() || collection.persister.isInverse());
+    return isWrittenByElement() && (!hasUnflushedChanges() || collection.persister.isInverse());
   }
 
   private boolean isWrittenByElement() {

@@ -153,6 +153,21 @@ class PartsTest {
   }
 
   @Test
+  void itsChangeOfAValueInPlaceIsSavedToo() {
+    shop.meanwhile(
+        "INSERT INTO Purchase_stops (Purchase_id, stops_KEY, city) VALUES (1, 'a', 'Bern'), (1, 'b', 'Chur')");
+    shop.inEmptyView(() -> {
+      shop.entities
+          .createQuery("from Purchase p join fetch p.stops s where s.city = 'Bern'")
+          .getResultList();
+      shop.service.stock(() -> shop.purchase().stops.get("b").city = "Basel");
+      shop.write(() -> {});
+    });
+    assertThat(shop.jdbc.queryForList("SELECT city FROM Purchase_stops", String.class))
+        .containsOnly("Bern", "Basel");
+  }
+
+  @Test
   void ifTheMethodThrowsAfterAChangeTheCallerCannotCommit() {
     assertThatThrownBy(() -> withDrafts(_ -> shop.declined(() -> shop.purchase().lines.clear())))
         .hasMessageContaining("Purchase.lines cannot be saved");

@@ -93,6 +93,8 @@ public final class Shop implements AutoCloseable {
 
     @ElementCollection public List<String> tags = new ArrayList<>();
 
+    @ElementCollection Map<String, Address> stops = new HashMap<>();
+
     @OneToMany(mappedBy = "purchase", cascade = CascadeType.ALL, orphanRemoval = true)
     List<Line> lines = new ArrayList<>();
 
@@ -433,6 +435,7 @@ public final class Shop implements AutoCloseable {
             "Seat",
             "Line",
             "Remark",
+            "Purchase_stops",
             "Purchase_tags",
             "Purchase")
         .forEach(table -> meanwhile("DELETE FROM " + table));
