@@ -68,7 +68,7 @@ final class StoredCollections {
   }
 
   /// Hibernate has also queued the lazy collections of new elements. Without a batch size it would
-  /// leave them there once they are loaded, and the next batch would fail.
+  /// leave them there if the second-level cache fills them, and the next batch would fail.
   private void cleanBatchQueue() {
     context.forEachCollectionEntry(
         (_, entry) -> {

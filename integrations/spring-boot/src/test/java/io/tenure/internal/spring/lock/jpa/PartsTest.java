@@ -140,16 +140,17 @@ class PartsTest {
   /// Hibernate would write an empty part by taking all rows from their owner.
   @Test
   void ifTheOwnerWritesTheRowsSuchAMethodLeavesTheWholeCollection() {
-    shop.meanwhile("INSERT INTO Voucher (id, uses, purchase) VALUES (1, 0, 1), (2, 5, 1)");
+    shop.meanwhile(
+        "INSERT INTO Purchase (id, version, total, stamp, origin) VALUES (2, 0, 0, 0, 1), (3, 0, 5, 0, 1)");
     shop.inEmptyView(() -> {
       shop.entities
-          .createQuery("from Purchase p join fetch p.vouchers v where v.uses = 0")
+          .createQuery("from Purchase p join fetch p.followUps f where f.total = 0")
           .getResultList();
-      shop.service.stock(() -> shop.purchase().vouchers.removeIf(voucher -> voucher.id == 1));
+      shop.service.stock(() -> shop.purchase().followUps.removeIf(it -> it.id == 2));
       shop.write(() -> {});
     });
-    assertThat(shop.jdbc.queryForList("SELECT id FROM Voucher WHERE purchase = 1", Integer.class))
-        .containsOnly(2);
+    assertThat(shop.jdbc.queryForList("SELECT id FROM Purchase WHERE origin = 1", Integer.class))
+        .containsOnly(3);
   }
 
   @Test

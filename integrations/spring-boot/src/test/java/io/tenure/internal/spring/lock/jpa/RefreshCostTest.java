@@ -1,6 +1,7 @@
 package io.tenure.internal.spring.lock.jpa;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 import io.tenure.internal.spring.lock.jpa.Shop.Purchase;
 import io.tenure.testkit.Eventually;
@@ -8,6 +9,7 @@ import java.lang.ref.WeakReference;
 import java.util.List;
 import org.hibernate.Hibernate;
 import org.hibernate.Session;
+import org.hibernate.engine.spi.BatchFetchQueue;
 import org.hibernate.engine.spi.SessionEventListenerManager;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.junit.jupiter.api.AutoClose;
@@ -84,18 +86,23 @@ class RefreshCostTest {
 
   /// Hibernate queues the lazy collections of an element that a batch loads.
   @Test
-  void aBatchLeavesNothingBehindThatFailsTheNextOne() {
+  void aBatchLeavesNothingInHibernatesQueue() {
     storeMorePurchases(20);
     shop.inEmptyView(() -> {
       Purchase first = purchasesWith("followUps").getFirst();
       shop.meanwhile(
           "INSERT INTO Purchase (id, version, total, stamp, origin) VALUES (21, 0, 0, 0, 1)");
       shop.service.stock(() -> {});
-      assertThat(first.followUps)
-          .singleElement()
-          .satisfies(it -> assertThat(it.followUps).isEmpty());
 
-      assertThat(statementsOfLock()).isEqualTo(2);
+      assertThat(first.followUps).hasSize(1);
+      BatchFetchQueue queue =
+          shop.entities
+              .unwrap(SessionImplementor.class)
+              .getPersistenceContextInternal()
+              .getBatchFetchQueue();
+      assertThat(ReflectionTestUtils.getField(queue, "batchLoadableCollections"))
+          .asInstanceOf(MAP)
+          .allSatisfy((_, ofRole) -> assertThat(ofRole).asInstanceOf(MAP).isEmpty());
     });
   }
 
