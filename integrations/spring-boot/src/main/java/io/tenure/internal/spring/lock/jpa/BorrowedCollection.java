@@ -145,7 +145,8 @@ final class BorrowedCollection implements Loan {
   /// What the method has not flushed becomes an unflushed change of the caller's collection.
   private void moveChangesToCaller() {
     List<Element> now = elements.in(borrowed);
-    List<Element> flushed = borrowed.isDirty() ? elements.in(borrowed.getStoredSnapshot()) : now;
+    Object snapshot = borrowed.getStoredSnapshot();
+    List<Element> flushed = borrowed.isDirty() && snapshot != null ? elements.in(snapshot) : now;
     Set<@Nullable Object> unseen = new HashSet<>();
     stored.forEach(element -> unseen.add(element.key()));
     known.forEach(element -> unseen.remove(element.key()));

@@ -1,5 +1,7 @@
 package io.tenure.internal.spring.lock.jpa;
 
+import static java.util.Objects.requireNonNullElseGet;
+
 import org.hibernate.Session;
 import org.springframework.dao.support.DataAccessUtils;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
@@ -28,9 +30,8 @@ final class Translation {
       if (bound.getKey() instanceof EntityManagerFactoryInfo factory
           && bound.getValue() instanceof EntityManagerHolder holder
           && holder.getEntityManager().isOpen()
-          && holder.getEntityManager().getDelegate() == session
-          && factory.getJpaDialect() instanceof JpaDialect dialect) {
-        return dialect;
+          && holder.getEntityManager().getDelegate() == session) {
+        return requireNonNullElseGet(factory.getJpaDialect(), HibernateJpaDialect::new);
       }
     }
     return new HibernateJpaDialect();
