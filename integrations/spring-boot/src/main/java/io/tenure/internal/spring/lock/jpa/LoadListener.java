@@ -1,9 +1,11 @@
 package io.tenure.internal.spring.lock.jpa;
 
+import io.tenure.internal.spring.KnownBeans;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.stream.Stream;
 import org.hibernate.SessionFactory;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -30,23 +32,30 @@ final class LoadListener implements PreLoadEventListener, ClearEventListener {
     this.fetches = fetches;
   }
 
-  /// @param notesStates whether to note the columns of read-only entities
-  static synchronized void addTo(ListableBeanFactory beans, boolean notesStates) {
-    Map<String, EntityManagerFactory> factories =
-        BeanFactoryUtils.beansOfTypeIncludingAncestors(
+  /// Leaves out the lazy factories that do not exist yet, because their databases may be down.
+  static void addToCreated(ListableBeanFactory beans, boolean notesStates) {
+    String[] names =
+        BeanFactoryUtils.beanNamesForTypeIncludingAncestors(
             beans,
             EntityManagerFactory.class,
             /* includeNonSingletons= */ false,
             /* allowEagerInit= */ false);
-    for (EntityManagerFactory bean : factories.values()) {
-      if (bean instanceof SessionFactory) {
-        SessionFactoryImplementor factory = bean.unwrap(SessionFactoryImplementor.class);
-        LoadListener listener =
-            ADDED.computeIfAbsent(factory.getEventEngine(), _ -> addTo(factory));
-        if (notesStates) {
-          listener.notesStates = true;
-        }
-      }
+    Stream.of(names)
+        .filter(name -> KnownBeans.isCreated(beans, name))
+        .forEach(name -> addIfFactory(beans.getBean(name), notesStates));
+  }
+
+  /// @param notesStates whether to note the columns of read-only entities
+  static void addIfFactory(Object bean, boolean notesStates) {
+    if (bean instanceof SessionFactory factory) {
+      addOnce(factory.unwrap(SessionFactoryImplementor.class), notesStates);
+    }
+  }
+
+  private static synchronized void addOnce(SessionFactoryImplementor factory, boolean notesStates) {
+    LoadListener listener = ADDED.computeIfAbsent(factory.getEventEngine(), _ -> addTo(factory));
+    if (notesStates) {
+      listener.notesStates = true;
     }
   }
 

@@ -83,7 +83,7 @@ final class RefreshedCall {
   void begin(boolean isNewLock) {
     watch.intactReservations().forEach(this::takeOver);
     if (settings.isOn() && (isNewLock || !watch.outdated.isEmpty())) {
-      refresh(isNewLock);
+      Translation.run(session, () -> refresh(isNewLock));
     }
     Changes now = new Changes(session);
     bansOfCaller.forEach((reservation, ban) -> {
@@ -108,9 +108,13 @@ final class RefreshedCall {
       return;
     }
     if (due.size() > MANY) {
+      String remedy =
+          isGuarded
+              ? "load them inside the work, and clear the EntityManager between calls"
+              : "load them after the lock, clear the EntityManager between calls, or set refresh = false if the method uses none of them";
       warn(
-          "more than %d entities were loaded before the lock, and each is read again: load them after the lock, clear the EntityManager between calls, or set refresh = false if the method uses none of them"
-              .formatted(MANY));
+          "more than %d entities were loaded before the lock, and each is read again: %s"
+              .formatted(MANY, remedy));
     }
     MissingRows missing = new MissingRows(this, loaded);
     lend(missing);
@@ -175,9 +179,13 @@ final class RefreshedCall {
 
   /// Returns the refusal for something that both the caller and a rival have changed.
   OptimisticLockingFailureException conflict(String name) {
+    String remedy =
+        isGuarded
+            ? "make such changes inside the work"
+            : "put @WithLock on the method that loads the entity, or make such changes inside the locked method";
     String reason =
-        "%s was loaded or changed before the lock, and differs in the database, so a change could be lost: put @WithLock on the method that loads the entity, or make such changes inside the locked method"
-            .formatted(name);
+        "%s was loaded or changed before the lock, and differs in the database, so a change could be lost: %s. After a bulk update of your own, call EntityManager.refresh"
+            .formatted(name, remedy);
     return new OptimisticLockingFailureException(settings.refusal().apply(reason));
   }
 
@@ -190,10 +198,10 @@ final class RefreshedCall {
     if (session.isTransactionInProgress() && session.getHibernateFlushMode() != FlushMode.MANUAL) {
       watch.refuseForbiddenChanges();
       if (loans.stream().anyMatch(Loan::isChanged)) {
-        session.flush();
+        Translation.run(session, session::flush);
       }
     }
-    loans.forEach(Loan::settle);
+    Translation.run(session, () -> loans.forEach(Loan::settle));
   }
 
   /// Gives the caller its own again. It sends no statement, because the method may have failed.

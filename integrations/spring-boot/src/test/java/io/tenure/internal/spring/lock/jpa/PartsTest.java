@@ -115,6 +115,60 @@ class PartsTest {
   }
 
   @Test
+  void theCallerSavesWhatAMethodWithoutATransactionHasAdded() {
+    shop.inEmptyView(() -> {
+      Purchase purchase = fetchDrafts(shop);
+      shop.service.stock(() -> shop.purchase().lines.add(Shop.line(shop.purchase(), 3)));
+      assertThat(purchase.lines).extracting(line -> line.id).containsExactly(1L, 3L);
+      shop.write(() -> shop.entities.merge(purchase));
+    });
+    assertThat(storedLines()).containsOnly(1, 2, 3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2", "2, 1"})
+  void andWhatItHasRemovedInsideOrOutsideThePart(long removed, int kept) {
+    shop.inEmptyView(() -> {
+      Purchase purchase = fetchDrafts(shop);
+      shop.service.stock(() -> shop.purchase().lines.removeIf(line -> line.id == removed));
+      assertThat(purchase.lines).noneMatch(line -> line.id == 2 || line.id == removed);
+      shop.write(() -> {});
+    });
+    assertThat(storedLines()).containsOnly(kept);
+  }
+
+  /// Hibernate would write an empty part by taking all rows from their owner.
+  @Test
+  void ifTheOwnerWritesTheRowsSuchAMethodLeavesTheWholeCollection() {
+    shop.meanwhile(
+        "INSERT INTO Purchase (id, version, total, stamp, origin) VALUES (2, 0, 0, 0, 1), (3, 0, 5, 0, 1)");
+    shop.inEmptyView(() -> {
+      shop.entities
+          .createQuery("from Purchase p join fetch p.followUps f where f.total = 0")
+          .getResultList();
+      shop.service.stock(() -> shop.purchase().followUps.removeIf(it -> it.id == 2));
+      shop.write(() -> {});
+    });
+    assertThat(shop.jdbc.queryForList("SELECT id FROM Purchase WHERE origin = 1", Integer.class))
+        .containsOnly(3);
+  }
+
+  @Test
+  void itsChangeOfAValueInPlaceIsSavedToo() {
+    shop.meanwhile(
+        "INSERT INTO Purchase_stops (Purchase_id, stops_KEY, city) VALUES (1, 'a', 'Bern'), (1, 'b', 'Chur')");
+    shop.inEmptyView(() -> {
+      shop.entities
+          .createQuery("from Purchase p join fetch p.stops s where s.city = 'Bern'")
+          .getResultList();
+      shop.service.stock(() -> shop.purchase().stops.get("b").city = "Basel");
+      shop.write(() -> {});
+    });
+    assertThat(shop.jdbc.queryForList("SELECT city FROM Purchase_stops", String.class))
+        .containsOnly("Bern", "Basel");
+  }
+
+  @Test
   void ifTheMethodThrowsAfterAChangeTheCallerCannotCommit() {
     assertThatThrownBy(() -> withDrafts(_ -> shop.declined(() -> shop.purchase().lines.clear())))
         .hasMessageContaining("Purchase.lines cannot be saved");

@@ -7,12 +7,14 @@ import io.tenure.spring.WithLock;
 import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.Column;
+import jakarta.persistence.ConstraintMode;
 import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.ForeignKey;
 import jakarta.persistence.GeneratedValue;
 import jakarta.persistence.Id;
 import jakarta.persistence.IdClass;
@@ -47,6 +49,9 @@ import org.hibernate.annotations.ColumnDefault;
 import org.hibernate.annotations.Filter;
 import org.hibernate.annotations.FilterDef;
 import org.hibernate.annotations.Immutable;
+import org.hibernate.annotations.OptimisticLock;
+import org.hibernate.annotations.SQLRestriction;
+import org.hibernate.annotations.SQLSelect;
 import org.hibernate.stat.Statistics;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
@@ -72,6 +77,11 @@ public final class Shop implements AutoCloseable {
     @Version int version;
     public int total;
     long stamp;
+
+    @OptimisticLock(excluded = true)
+    @ColumnDefault("0")
+    int views;
+
     Address address = new Address();
 
     /// With a value, each flush writes the entity.
@@ -82,6 +92,8 @@ public final class Shop implements AutoCloseable {
     Coupon coupon;
 
     @ElementCollection public List<String> tags = new ArrayList<>();
+
+    @ElementCollection Map<String, Address> stops = new HashMap<>();
 
     @OneToMany(mappedBy = "purchase", cascade = CascadeType.ALL, orphanRemoval = true)
     List<Line> lines = new ArrayList<>();
@@ -94,6 +106,10 @@ public final class Shop implements AutoCloseable {
     @OneToMany
     @JoinColumn(name = "purchase")
     Set<Voucher> vouchers = new HashSet<>();
+
+    @OneToMany
+    @JoinColumn(name = "origin", foreignKey = @ForeignKey(ConstraintMode.NO_CONSTRAINT))
+    Set<Purchase> followUps = new HashSet<>();
 
     @PreUpdate
     void stamp() {
@@ -252,6 +268,20 @@ public final class Shop implements AutoCloseable {
     }
   }
 
+  @Entity(name = "Letter")
+  @SQLRestriction("not deleted")
+  static class Letter {
+    @Id long id;
+    boolean deleted;
+  }
+
+  @Entity(name = "Parcel")
+  @SQLSelect(sql = "SELECT * FROM Parcel WHERE id = ? AND NOT deleted")
+  static class Parcel {
+    @Id long id;
+    boolean deleted;
+  }
+
   /// Its callback converts a column in place, as a decryption would.
   @Entity(name = "Rate")
   @Immutable
@@ -332,6 +362,8 @@ public final class Shop implements AutoCloseable {
                       Remark.class,
                       Total.class,
                       Voucher.class,
+                      Letter.class,
+                      Parcel.class,
                       Rate.class,
                       Seat.class,
                       Account.class,
@@ -403,6 +435,7 @@ public final class Shop implements AutoCloseable {
             "Seat",
             "Line",
             "Remark",
+            "Purchase_stops",
             "Purchase_tags",
             "Purchase")
         .forEach(table -> meanwhile("DELETE FROM " + table));
