@@ -106,16 +106,12 @@ final class EntityMerge {
   }
 
   /// An application may repeat its own bulk update in memory. But two equal values can also be two
-  /// deposits, so this needs a version that a rival would have raised. Guarded work also accepts a
-  /// value that is no amount.
+  /// deposits, so this needs a version that a rival would have raised.
   private boolean mirrorsBulkUpdate(int i) {
-    if (hasVersionMoved() || !Values.rounded(factory).isSame(types[i], own[i], stored[i])) {
-      return false;
-    }
-    boolean isStatus =
-        own[i] instanceof String || own[i] instanceof Enum || own[i] instanceof Boolean;
-    return (persister.isVersioned() && persister.getPropertyVersionability()[i])
-        || (call.isGuarded && isStatus);
+    return persister.isVersioned()
+        && persister.getPropertyVersionability()[i]
+        && !hasVersionMoved()
+        && Values.rounded(factory).isSame(types[i], own[i], stored[i]);
   }
 
   void apply() {

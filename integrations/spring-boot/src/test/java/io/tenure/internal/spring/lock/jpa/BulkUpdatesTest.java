@@ -65,11 +65,15 @@ class BulkUpdatesTest {
   }
 
   @Test
-  void withoutAVersionOnlyGuardedWorkAcceptsAnEqualStatus() {
+  void withoutAVersionAnEqualStatusMayBeARivalsClaimUntilTheEntityIsRefreshed() {
     withAccount(account -> {
       update("update Account set note = 'busy' where note is null");
       account.note = "busy";
       assertThatALockIsRefused();
+      assertThatThrownBy(() -> guarded(shop, Assertions::fail))
+          .hasMessageContaining("EntityManager.refresh");
+
+      shop.write(() -> shop.entities.refresh(account));
       guarded(shop, () -> account.note = "done");
     });
     assertThat(shop.number("SELECT count(*) FROM Account WHERE note = 'done'")).isOne();
