@@ -65,14 +65,20 @@ class BulkUpdatesTest {
   }
 
   @Test
-  void withoutAVersionAnEqualStatusMayBeARivalsClaimUntilTheEntityIsRefreshed() {
+  void withoutAVersionAnEqualStatusMayBeARivalsClaim() {
     withAccount(account -> {
       update("update Account set note = 'busy' where note is null");
       account.note = "busy";
       assertThatALockIsRefused();
       assertThatThrownBy(() -> guarded(shop, Assertions::fail))
           .hasMessageContaining("EntityManager.refresh");
+    });
+  }
 
+  @Test
+  void anEntityThatIsRefreshedAfterTheUpdateIsAccepted() {
+    withAccount(account -> {
+      update("update Account set note = 'busy' where note is null");
       shop.write(() -> shop.entities.refresh(account));
       guarded(shop, () -> account.note = "done");
     });
