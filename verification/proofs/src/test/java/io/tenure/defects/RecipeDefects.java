@@ -171,8 +171,8 @@ final class RecipeDefects {
           CoreDefect.of(
                   "SHARDS_ARE_KEPT",
                   "internal/recipe/task/OwnShards.java",
-                  ".filter(shard -> !mine.contains(shard)) .forEach(this::leave);",
-                  ".filter(shard -> mine.isEmpty()) .forEach(this::leave);")
+                  ".filter(shard -> !mine.contains(shard)) .forEach(this::leaveInTurn);",
+                  ".filter(shard -> mine.isEmpty()) .forEach(this::leaveInTurn);")
               .inSchedules("SHARDS", "MEMORY", Set.of(), "shards are balanced")
               .inContract("Shards.shardsMoveToAReplicaThatJoinsAndBackWhenItLeavesButNoOthersDo"),
           CoreDefect.of(
