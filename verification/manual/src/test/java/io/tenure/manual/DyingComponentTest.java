@@ -47,13 +47,12 @@ class DyingComponentTest {
       latch = client.leaderLatch("orders").drainWithin(Duration.ofMinutes(1));
     }
 
-    @SuppressWarnings({"try", "UnusedVariable", "UnnamedVariable"}) // The name helps readers.
     void start() {
       SingletonTask.start(
           latch,
           lease -> {
             var failure = new CompletableFuture<Exception>();
-            try (var consumer = startConsumer(lease, failure::complete)) {
+            try (var _ = startConsumer(lease, failure::complete)) {
               throw failure.get(); // The end of the term interrupts this wait.
             }
           });
